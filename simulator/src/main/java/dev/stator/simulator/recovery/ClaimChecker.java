@@ -181,10 +181,7 @@ final class ClaimChecker {
     void check(Moment moment) {
         boolean isClaimed = isInWindow(moment, api.archive());
         Optional<String> failure = restores.failureOf(moment);
-        // A bound of size shortens windows at any time.
-        if (isClaimed
-                && (site.archive().keeping().sizeBoundBytes() == 0
-                        || isInWindow(moment, api.archive()))) {
+        if (isClaimed && !site.hasBoundTaken(moment)) {
             demand(moment + " is in its window", failure);
         }
     }

@@ -116,7 +116,9 @@ final class Restores {
                                 RestoreOverrides.NONE),
                         target,
                         items -> judge(moment, items, calledMillis))
-                .filter(_ -> told.earliestRestorableMillis() < moment.millis());
+                .filter(_ ->
+                        told.earliestRestorableMillis() < moment.millis()
+                                && !site.hasBoundTaken(moment));
     }
 
     /** Returns why an export of the moment, or the import of that export, has failed. */

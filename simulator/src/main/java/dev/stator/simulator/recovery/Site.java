@@ -263,6 +263,16 @@ final class Site {
                 .flatMap(ArchiveListing.Table::window);
     }
 
+    /**
+     * A bound of size shortens windows at any time, also before a restore has pinned its moment.
+     */
+    boolean hasBoundTaken(Promises.Moment moment) {
+        return archive.keeping().sizeBoundBytes() > 0
+                && windowOf(moment.table(), api.archive())
+                        .filter(window -> has(window, moment.millis()))
+                        .isEmpty();
+    }
+
     /** Waits until all windows have a common moment after this call, and returns it. */
     long awaitWindows() {
         List<Long> candidates = new ArrayList<>();
