@@ -27,7 +27,7 @@ final class ObjectCheck {
 
     private static final long RECHECK_MICROS = TimeUnit.SECONDS.toMicros(5);
 
-    /** Damaged parts are read again at 100 KB a second at most. */
+    /** Damaged parts are checked again at 100 KB a second at most. */
     private static final long RECHECK_MICROS_PER_BYTE = 10;
 
     /** What a request for a missing object counts for. */

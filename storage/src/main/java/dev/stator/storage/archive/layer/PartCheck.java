@@ -10,6 +10,7 @@ import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +43,15 @@ public final class PartCheck {
      */
     public static Optional<Damage> damageOf(Epoch epoch, Layer layer, int index)
             throws IOException {
-        try {
-            return check(epoch, layer, index);
-        } catch (IOException e) {
-            return Optional.of(layer.parts().get(index).damage().orElseThrow(() -> e));
+        for (int reads = 1; ; reads++) {
+            try {
+                return check(epoch, layer, index);
+            } catch (IOException e) {
+                Damage known = layer.parts().get(index).damage().orElseThrow(() -> e);
+                if (reads == Epoch.READS || e instanceof InterruptedIOException) {
+                    return Optional.of(known);
+                }
+            }
         }
     }
 
@@ -73,17 +79,12 @@ public final class PartCheck {
     private static PartCheck read(Epoch epoch, Layer layer, int index, String ending)
             throws IOException {
         PartCheck best = new PartCheck(epoch, layer, index).readOnce(epoch.store(), ending);
-        for (int reads = 1; reads < Epoch.READS && best.isWorseThanKnown(); reads++) {
+        for (int reads = 1; reads < Epoch.READS && best.failure != null; reads++) {
             best =
                     best.orBetter(
                             new PartCheck(epoch, layer, index).readOnce(epoch.store(), ending));
         }
         return best;
-    }
-
-    private boolean isWorseThanKnown() {
-        return failure != null
-                && (part.damage().isEmpty() || !lost.stream().allMatch(part::hasLost));
     }
 
     private PartCheck orBetter(PartCheck other) {

@@ -120,6 +120,8 @@ class DamageTest {
             assertThat(moments.lostPins().get(pin)).contains(name, "is missing");
             assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
         }
+        store.isAnsweredWrongly = name::equals;
+        store.wrongAnswers = 1;
         store.replace(name, bytes);
         assertThat(archive.drainAfter(10 * SECOND).moments().wholePins()).containsExactly(pin);
         passDays(2);
