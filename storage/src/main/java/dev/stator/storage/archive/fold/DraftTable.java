@@ -216,9 +216,12 @@ final class DraftTable {
     void beginAt(DraftChain chain, ArchiveRecord.BaseEnd base) {
 
         end(chain.span());
-        chain.begin(
-                new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0),
-                base.lsn());
+        // A clock that was behind dates the base too early: it must not replace a damaged pin.
+        long fromMicros =
+                doubts.all().isEmpty() || chain.clock().refusals.isEmpty()
+                        ? base.validFromMicros()
+                        : Math.max(base.validFromMicros(), chain.clock().highest.micros());
+        chain.begin(new Span(base.range(), Rank.ofBase(base.lsn()), fromMicros, 0), base.lsn());
         doubts.rebased(Objects.requireNonNull(chain.span()));
         handOver(chain);
     }

@@ -306,18 +306,23 @@ class DamageTest {
         assertThat(log.textsAt(moment)).containsExactly("a");
     }
 
-    @Test
-    void aLaterBaseDoesNotStandInForAFrozenPin() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBaseWithLaterWritesDoesNotStandInForAPinAfterAWrongClock(boolean wasAhead) {
         ArchiveRecord.Entry first = log.put(1, "a");
         archive.upload(0, first, log.mark());
         archive.drain();
         String name = parts().getFirst();
-        archive.nowMicros += DAY / 4;
+        if (wasAhead) {
+            archive.jump(DAY / 4);
+        } else {
+            archive.nowMicros += DAY / 4;
+        }
         archive.upload(0, log.mark());
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
         archive.drain();
-        archive.nowMicros -= DAY / 4;
+        archive.jump(-DAY / 4);
         archive.upload(0, log.mark());
         ArchiveRecord.Entry later = log.put(2, "later");
         archive.upload(0, later, log.mark());
