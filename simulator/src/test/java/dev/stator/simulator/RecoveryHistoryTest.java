@@ -66,4 +66,11 @@ class RecoveryHistoryTest {
         RunOptions options = RunOptions.DEFAULT.withStrikes(1);
         assertThat(run(seed, options).digest()).isEqualTo(run(seed, options).digest());
     }
+
+    @Test
+    void clocksThatFallBehindAfterAPauseAndReturnLeaveNoMomentWithLaterWrites() {
+        assertThat(run(3_000_135, RunOptions.DEFAULT).violations())
+                .as("./stator-simulator --seed 3000135")
+                .isEmpty();
+    }
 }

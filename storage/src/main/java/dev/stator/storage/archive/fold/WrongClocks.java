@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.Clocks.Reading;
 import dev.stator.storage.archive.manifest.Clocks.Refusal;
 import dev.stator.storage.archive.manifest.Manifest;
@@ -134,7 +135,7 @@ final class WrongClocks {
         if (doubt.isSkipped()) {
             see(table, chain, new Reading(record.lsn(), doubt.fromMicros() - 1));
         }
-        see(table, chain, new Reading(record.lsn(), record.dating().micros()));
+        see(table, chain, new Reading(record.lsn(), record.dating().micros()), doubt.isSkipped());
         for (Gap possible :
                 doubt.isSkipped() ? chain.clock().silences : List.of(new Gap(0, Gap.OPEN))) {
             refuse(
@@ -149,6 +150,13 @@ final class WrongClocks {
 
     /** Notes a time that the group's log has shown. */
     private void see(DraftTable table, DraftChain chain, Reading reading) {
+        see(table, chain, reading, false);
+    }
+
+    /**
+     * @param hasJumpedAhead whether the leader knows that its clock has not just come back
+     */
+    private void see(DraftTable table, DraftChain chain, Reading reading, boolean hasJumpedAhead) {
         GroupClock clock = chain.clock();
         clock.hasNews = true;
         if (clock.latestMicros == 0) {
@@ -158,10 +166,21 @@ final class WrongClocks {
             clock.addSilence(reading.micros());
             Gap silence = clock.silences.getLast();
             // The clock that was believed may have been behind, and be right again now.
-            if (reading.lsn() <= chain.reachedLsn()
-                    && table.corrections().stream()
-                            .anyMatch(each -> silence.contains(each.highestMicros() - 1))) {
-                refuse(table, chain, reading.lsn(), silence);
+            for (Clocks.Correction correction : table.corrections()) {
+                if (reading.lsn() <= chain.reachedLsn()
+                        && silence.contains(correction.highestMicros() - 1)) {
+                    // The moments that it has shown meanwhile would have later writes.
+                    long shownMicros = Math.max(0, silence.fromMicros() - correction.fromMicros());
+                    boolean wasBehind =
+                            !hasJumpedAhead && shownMicros <= RetentionClock.BEHIND_MICROS_MAX;
+                    refuse(
+                            table,
+                            chain,
+                            reading.lsn(),
+                            new Gap(
+                                    silence.fromMicros() - (wasBehind ? shownMicros : 0),
+                                    silence.toMicros()));
+                }
             }
         }
         if (reading.lsn() <= chain.reachedLsn()) {
