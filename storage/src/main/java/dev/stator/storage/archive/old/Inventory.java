@@ -367,7 +367,10 @@ public final class Inventory {
         if (place.equals(here) && whole.contains(new Pin(moment.table(), moment.atMicros()))) {
             return planned(adopted, State.READY, "");
         }
-        if (backup.isCreating()) {
+        // The record that calls it available may not have reached the archive.
+        boolean isDamaged =
+                place.equals(here) && damageAt(moment.table(), moment.atMicros()).isPresent();
+        if (backup.isCreating() && !isDamaged) {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
         if (!place.equals(here)) {
