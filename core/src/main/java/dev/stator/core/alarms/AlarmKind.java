@@ -11,6 +11,7 @@ public enum AlarmKind {
     CANARY_FAILS("CanaryFails", Severity.WARNING, 0),
     NODE_WITHDRAWN("NodeWithdrawn", Severity.WARNING, 0),
     APPLICATION_BURNS("ApplicationBurns", Severity.WARNING, 0),
+    ACCOUNT_BURNS("AccountBurns", Severity.WARNING, 0),
     NO_QUORUM("NoQuorum", Severity.CRITICAL, 0),
     NO_LEADER("NoLeader", Severity.CRITICAL, 60),
     NODE_UNHEARD("NodeUnheard", Severity.WARNING, 30),

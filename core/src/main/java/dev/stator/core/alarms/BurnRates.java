@@ -29,6 +29,9 @@ public final class BurnRates {
     /** One round of a canary that meets a change of leaders fails up to half as many calls. */
     static final int CANARY_FAILURES_MIN = 60;
 
+    /** Reads and writes, of tables and of their accounts. */
+    private static final int KEYS_MAX = 4 * SubjectCounts.SUBJECTS_MAX;
+
     private static final double FAST_RATE = 14.4;
     private static final double SLOW_RATE = 6;
     private static final double BUDGET = 1 - AvailabilityReport.OBJECTIVE;
@@ -61,9 +64,9 @@ public final class BurnRates {
             return 2 * Math.floorMod(part, PARTS);
         }
 
-        void add(Tally tally) {
-            counts[placeOf(newestPart)] += tally.requests();
-            counts[placeOf(newestPart) + 1] += tally.failed();
+        void add(long requests, long failed) {
+            counts[placeOf(newestPart)] += requests;
+            counts[placeOf(newestPart) + 1] += failed;
         }
 
         long requests() {
@@ -100,20 +103,29 @@ public final class BurnRates {
     /** Each kind has a bound of its own, so applications cannot crowd out the service. */
     private final Map<Subject.Kind, Map<Key, Windows>> kinds = new EnumMap<>(Subject.Kind.class);
 
+    /** A table's requests also count for its account, whose failures are added apart. */
     public void add(Subject subject, Counts counts, long nowSecond) {
-        Map<Key, Windows> known = kinds.computeIfAbsent(subject.kind(), _ -> new LinkedHashMap<>());
         for (Access access : Access.values()) {
-            if (counts.of(access).requests() == 0) {
-                continue;
+            Tally tally = counts.of(access);
+            add(new Key(subject, access), tally.requests(), tally.failed(), nowSecond);
+            if (subject.kind() == Subject.Kind.TABLE && !subject.isAccount()) {
+                Subject account = Subject.table(subject.account(), Subject.WHOLE_ACCOUNT);
+                add(new Key(account, access), tally.requests(), 0, nowSecond);
             }
-            Key key = new Key(subject, access);
-            if (known.size() >= 2 * SubjectCounts.SUBJECTS_MAX && !known.containsKey(key)) {
-                key = new Key(subject.kind().others(), access);
-            }
-            for (Window window : known.computeIfAbsent(key, _ -> new Windows()).all) {
-                window.advance(nowSecond);
-                window.add(counts.of(access));
-            }
+        }
+    }
+
+    private void add(Key key, long requests, long failed, long nowSecond) {
+        if (requests == 0) {
+            return;
+        }
+        Subject.Kind kind = key.subject.kind();
+        Map<Key, Windows> known = kinds.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
+        boolean fits = known.size() < KEYS_MAX || known.containsKey(key);
+        Key kept = fits ? key : new Key(kind.others(), key.access);
+        for (Window window : known.computeIfAbsent(kept, _ -> new Windows()).all) {
+            window.advance(nowSecond);
+            window.add(requests, failed);
         }
     }
 
@@ -126,9 +138,10 @@ public final class BurnRates {
                 windows.all.forEach(window -> window.advance(nowSecond));
             }
             known.values().removeIf(windows -> windows.slowLong.requests() == 0);
+            boolean isAnyServed = servesAnAccount(known);
             for (Map.Entry<Key, Windows> each : known.entrySet()) {
                 Key key = each.getKey();
-                Condition condition = judge(key, each.getValue()).orElse(null);
+                Condition condition = judge(key, each.getValue(), isAnyServed).orElse(null);
                 if (condition == null) {
                     continue;
                 }
@@ -146,7 +159,23 @@ public final class BurnRates {
         return found;
     }
 
-    private static Optional<Condition> judge(Key key, Windows windows) {
+    /**
+     * Returns whether an account has had requests lately, and burns by neither reads nor writes.
+     */
+    private static boolean servesAnAccount(Map<Key, Windows> known) {
+        Map<Subject, Boolean> served = new LinkedHashMap<>();
+        known.forEach((key, windows) -> {
+            if (key.subject.isAccount() && windows.slowShort.requests() > 0) {
+                served.merge(
+                        key.subject,
+                        !burns(windows.fastShort, windows.fastLong, FAST_RATE, FAILURES_MIN),
+                        Boolean::logicalAnd);
+            }
+        });
+        return served.containsValue(true);
+    }
+
+    private static Optional<Condition> judge(Key key, Windows windows, boolean isAnyServed) {
         int least = key.subject.kind() == Subject.Kind.CANARY ? CANARY_FAILURES_MIN : FAILURES_MIN;
         boolean isFast = burns(windows.fastShort, windows.fastLong, FAST_RATE, least);
         if (!isFast && !burns(windows.slowShort, windows.slowLong, SLOW_RATE, least)) {
@@ -166,7 +195,7 @@ public final class BurnRates {
         String requests = key.access == Access.READ ? "reads" : "writes";
         return Optional.of(
                 new Condition(
-                        kind,
+                        key.subject.isAccount() && isAnyServed ? AlarmKind.ACCOUNT_BURNS : kind,
                         key.subject.forPeople() + ", " + requests,
                         String.format(
                                 Locale.ROOT,

@@ -11,6 +11,9 @@ import java.util.Comparator;
 public record Subject(Kind kind, String account, String name) implements Comparable<Subject> {
     public static final Subject SERVICE = new Subject(Kind.SERVICE, "", "");
 
+    /** In place of a table's name, stands for its account. Only alarms have such subjects. */
+    public static final String WHOLE_ACCOUNT = "";
+
     /** No table has a longer name. */
     public static final int NAME_LENGTH_MAX = 255;
 
@@ -69,11 +72,15 @@ public record Subject(Kind kind, String account, String name) implements Compara
         return new Subject(Kind.APPLICATION, account, name);
     }
 
+    public boolean isAccount() {
+        return kind == Kind.TABLE && name.equals(WHOLE_ACCOUNT);
+    }
+
     /** Returns the subject as alarms name it. */
     public String forPeople() {
         return switch (kind) {
             case SERVICE -> "service";
-            case TABLE -> "table %s of account %s".formatted(name, account);
+            case TABLE -> (isAccount() ? "" : "table " + name + " of ") + "account " + account;
             case CANARY -> "canary %s at %s".formatted(account, name);
             case APPLICATION -> "application %s of account %s".formatted(name, account);
         };

@@ -77,4 +77,13 @@ class BurnRatesTest {
         add(Subject.canary("a", "beta"), Access.READ, 1, 1);
         assertThat(burning()).contains("CanaryBurnsFast canary a at beta, reads");
     }
+
+    @Test
+    void aRefusedAccountHasItsOwnAlarmWhichIsCriticalOnlyIfNoOtherIsServed() {
+        add(MUSIC, Access.READ, 100, 0);
+        add(Subject.table("1", Subject.WHOLE_ACCOUNT), Access.WRITE, 50, 50);
+        assertThat(burning()).containsExactly("AvailabilityBurnsFast account 1, writes");
+        add(Subject.table("2", "films"), Access.READ, 100, 0);
+        assertThat(burning()).containsExactly("AccountBurns account 1, writes");
+    }
 }

@@ -39,11 +39,11 @@ public final class Alarms {
     }
 
     /** Returns the alarms that have ended lately, and then those that fire. */
-    List<Alarm> all() {
+    public List<Alarm> all() {
         return all;
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,24 @@ public final class LoopCounts {
 
     private long ticks;
     private long tickMillis = Long.MAX_VALUE;
+    private long resumedMillis;
+    private @Nullable LoopCounts ofAccounts;
+
+    /** Returns the counts of the failures that raise no alarm of the service or of a table. */
+    public LoopCounts ofAccounts() {
+        if (ofAccounts == null) {
+            ofAccounts = new LoopCounts();
+        }
+        return ofAccounts;
+    }
+
+    /**
+     * Returns whether the loop was frozen at this recent time, or read what had arrived meanwhile.
+     */
+    public boolean wasFrozenAt(long millis) {
+        return millis - FROZEN_MILLIS_MIN >= tickMillis
+                || Math.abs(millis - resumedMillis) < FROZEN_MILLIS_MIN;
+    }
 
     public void countForService(Access access, RequestOutcome outcome, long nanos) {
         count(service, access, outcome, nanos);
@@ -92,11 +111,18 @@ public final class LoopCounts {
     public void tick(Measures measures, long nowMillis) {
         if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
             measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
+            resumedMillis = nowMillis;
         }
         tickMillis = nowMillis;
         measures.ticked(this, nowMillis);
+        handOver((subject, counts) -> measures.add(subject, counts, nowMillis));
+        ofAccounts()
+                .handOver((subject, counts) -> measures.addOfAccount(subject, counts, nowMillis));
+    }
+
+    private void handOver(BiConsumer<Subject, Counts> taker) {
         for (Slot slot : counted) {
-            measures.add(slot.subject, slot.counts, nowMillis);
+            taker.accept(slot.subject, slot.counts);
             slot.counts.clear();
             slot.isUsed = true;
         }

@@ -75,6 +75,20 @@ public final class Measures {
     }
 
     synchronized void add(Subject subject, Counts counts, long nowMillis) {
+        forAlarms.add(subject, counts);
+        record(subject, counts, nowMillis);
+    }
+
+    /** The history has these failures like others, and the alarms have them by account. */
+    synchronized void addOfAccount(Subject subject, Counts counts, long nowMillis) {
+        if (subject.isAccount()) {
+            forAlarms.add(subject, counts);
+        } else {
+            record(subject, counts, nowMillis);
+        }
+    }
+
+    private void record(Subject subject, Counts counts, long nowMillis) {
         long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
         List<Sample> samples = forHistory.samples();
         if (samples.isEmpty()) {
@@ -84,7 +98,6 @@ public final class Measures {
             samples.add(new Sample(second));
         }
         samples.getLast().add(subject, counts);
-        forAlarms.add(subject, counts);
         totals.computeIfAbsent(subject.kind(), _ -> new Counts()).add(counts);
     }
 

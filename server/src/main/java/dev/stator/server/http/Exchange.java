@@ -4,6 +4,7 @@ import dev.stator.core.admission.WaitingRequests;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -28,6 +29,7 @@ final class Exchange extends MeasuredRequest {
     private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final HttpConnection connection;
+    private final HttpRequest head;
     private final RequestId requestId = new RequestId();
     private final long receivedAtNanos;
     private final long deadlineNanos;
@@ -41,6 +43,7 @@ final class Exchange extends MeasuredRequest {
     private boolean crossOrigin;
     private boolean keepAlive;
     private boolean readiness;
+    private boolean isRefused;
     private long gaveUpAfterNanos;
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
@@ -50,6 +53,7 @@ final class Exchange extends MeasuredRequest {
     Exchange(HttpConnection connection, HttpRequest request, Times times) {
         super(connection.sender().account());
         this.connection = connection;
+        head = request;
         memory = connection.sender().memory();
         reservation = new Reservation(memory);
         receivedAtNanos = times.receivedAtNanos;
@@ -93,11 +97,40 @@ final class Exchange extends MeasuredRequest {
             }
             long nanos = System.nanoTime() - receivedAtNanos;
             loop().meter().record(operation, outcome, nanos);
-            boolean isTooLate = connection.hasInputEnded() && wasGivenUp(nanos);
-            measure(loop().counts(), operation, isTooLate ? RequestOutcome.FAILED : outcome, nanos);
+            if (connection.hasInputEnded() && outcome != RequestOutcome.FAILED) {
+                measureLeft(operation, nanos);
+            } else {
+                measure(operation, outcome, nanos, isRefused && !followsPause(nanos));
+            }
         }
     }
 
+    /** Counts a refusal for overload. Call it before {@link #count}. */
+    void refusedFor(Overload cause) {
+        isRefused = true;
+        loop().meter().refused(cause);
+    }
+
+    /** A request whose client has left is no success. It has failed if the client has waited. */
+    private void measureLeft(Operation asked, long nanos) {
+        boolean followsPause = followsPause(nanos);
+        if (followsPause || nanos >= PATIENCE_NANOS_MIN) {
+            measure(asked, RequestOutcome.FAILED, nanos, !followsPause && !wasGivenUp(nanos));
+        }
+    }
+
+    /** Returns whether the request may have waited unread while the event loop was frozen. */
+    private boolean followsPause(long ageNanos) {
+        return loop().counts()
+                .wasFrozenAt(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    }
+
+    @Override
+    BodyExcerpt excerpt() {
+        return connection.excerptOf(head);
+    }
+
+    @Override
     LoopContext loop() {
         return connection.loop();
     }
@@ -220,8 +253,8 @@ final class Exchange extends MeasuredRequest {
     /** The client has gone: frees the response, and lets no other come. */
     void discard() {
         long nanos = System.nanoTime() - receivedAtNanos;
-        if (!answered.getAndSet(true) && operation != null && wasGivenUp(nanos)) {
-            measure(loop().counts(), operation, RequestOutcome.FAILED, nanos);
+        if (!answered.getAndSet(true) && operation != null) {
+            measureLeft(operation, nanos);
         }
         if (response != null) {
             memory.giveBack(response.bodyBytes());

@@ -114,6 +114,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         return inputEnded;
     }
 
+    /** Returns the ends of a request's body, until that request is begun or refused. */
+    BodyExcerpt excerptOf(HttpRequest request) {
+        return request.equals(assembly.head()) ? assembly.excerpt() : BodyExcerpt.NONE;
+    }
+
     boolean isInLoop() {
         return loop.eventLoop().inEventLoop();
     }
@@ -138,12 +143,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         gone = true;
         noteHangUp();
         loop.remove(this);
-        assembly.clear();
         dropParts();
         for (Exchange exchange : pending) {
             exchange.discard();
         }
         pending.clear();
+        assembly.clear();
         ctx.fireChannelInactive();
     }
 
@@ -346,8 +351,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
+        Overload.of(error).ifPresent(exchange::refusedFor);
         exchange.count(RequestOutcome.of(error));
-        Overload.of(error).ifPresent(loop.meter()::refused);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));
     }
 

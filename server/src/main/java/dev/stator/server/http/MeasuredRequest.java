@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.availability.Subject;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +51,18 @@ abstract class MeasuredRequest {
     /** The further tables of a batch or a transaction. */
     private @Nullable Set<String> moreTables;
 
-    private final boolean claimsCanary;
+    private final long claimedAccount;
 
     /**
      * @param claimedAccount what the request's head tells, before it is authenticated
      */
     MeasuredRequest(long claimedAccount) {
-        claimsCanary = claimedAccount == Waiter.PROBES;
+        this.claimedAccount = claimedAccount;
     }
+
+    abstract LoopContext loop();
+
+    abstract BodyExcerpt excerpt();
 
     final void isFrom(String accountId, ApiRequest read) {
         account = accountId;
@@ -93,29 +99,44 @@ abstract class MeasuredRequest {
 
     /**
      * A request that could not be authenticated or parsed counts only if the server is at fault.
+     *
+     * @param isOfAccount whether the failure counts for the alarm of its account alone
      */
-    final void measure(LoopCounts counts, Operation operation, RequestOutcome outcome, long nanos) {
+    final void measure(
+            Operation operation, RequestOutcome outcome, long nanos, boolean isOfAccount) {
         ApiRequest read = request;
         request = null;
         if ((read == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
-                || (account.isEmpty() && claimsCanary)
+                || (account.isEmpty() && claimedAccount == Waiter.PROBES)
                 || isOfCanary()) {
             return;
         }
-        Access access = READS.contains(operation) || selects(read) ? Access.READ : Access.WRITE;
+        boolean reads = READS.contains(operation) || selects(read);
+        if (account.isEmpty() && claimedAccount != Sender.UNKNOWN) {
+            account = String.format(Locale.ROOT, "%012d", claimedAccount);
+        }
+        boolean isOfTables = OF_ITEMS.contains(operation) && !account.isEmpty();
+        if (isOfTables && table == null && outcome == RequestOutcome.FAILED) {
+            // It was refused before any look-up.
+            if (read != null && !read.tableNames().isEmpty()) {
+                read.tableNames().forEach(given -> uses(nameIn(given)));
+            } else {
+                BodyExcerpt excerpt = excerpt();
+                excerpt.tables().forEach(this::uses);
+                reads |= excerpt.selects();
+            }
+        }
+        Access access = reads ? Access.READ : Access.WRITE;
+        LoopCounts counts = isOfAccount ? loop().counts().ofAccounts() : loop().counts();
         counts.countForService(access, outcome, nanos);
-        if (read == null || !OF_ITEMS.contains(operation)) {
-            return;
+        if (isOfAccount) {
+            counts.countForTable(account, Subject.WHOLE_ACCOUNT, access, outcome, nanos);
         }
-        if (table == null
-                && outcome == RequestOutcome.FAILED) { // It was refused before any look-up.
-            read.tableNames().forEach(given -> uses(nameIn(given)));
-        }
-        if (table != null) {
+        if (isOfTables && table != null) {
             counts.countForTable(account, table, access, outcome, nanos);
         }
-        if (moreTables != null) {
+        if (isOfTables && moreTables != null) {
             moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
         }
     }

@@ -27,6 +27,7 @@ final class RequestAssembly {
     private long budgetedBytes;
     private long receivedBytes;
     private @Nullable Overload refusal;
+    private BodyExcerpt dropped = BodyExcerpt.NONE;
 
     RequestAssembly(int bodyBytesMax, Sender sender, ByteBufAllocator allocator) {
         this.bodyBytesMax = bodyBytesMax;
@@ -72,6 +73,7 @@ final class RequestAssembly {
             drop(Overload.MEMORY);
         }
         if (refusal != null) {
+            dropped = dropped.followedBy(part);
             return Optional.empty();
         }
         budgetedBytes += bytes;
@@ -91,6 +93,7 @@ final class RequestAssembly {
      */
     void drop(Overload cause) {
         refusal = cause;
+        dropped = excerpt();
         freeBody();
     }
 
@@ -105,10 +108,16 @@ final class RequestAssembly {
                 body.array(), body.arrayOffset() + body.readerIndex(), body.readableBytes());
     }
 
+    /** Returns the ends of the body, also of one that was dropped. */
+    BodyExcerpt excerpt() {
+        return dropped.followedBy(body);
+    }
+
     /** Forgets the request and frees its body. */
     void clear() {
         head = null;
         refusal = null;
+        dropped = BodyExcerpt.NONE;
         receivedBytes = 0;
         freeBody();
     }
