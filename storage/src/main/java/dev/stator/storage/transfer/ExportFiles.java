@@ -16,9 +16,11 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +42,7 @@ final class ExportFiles {
     private final Bucket bucket;
     private final LongSupplier wallMillis;
     private final ExportLayout layout;
+    private final SequencedMap<String, byte[]> unwritten = new LinkedHashMap<>();
 
     /** What the keys of the data files begin with. */
     private final String dataPrefix;
@@ -98,8 +101,19 @@ final class ExportFiles {
                 spec.sse());
     }
 
-    /** Writes the manifests, if the bucket has all files that were written. */
-    void finish(JobProgress written) throws IOException {
+    /** Writes the next object of the manifests, and returns whether it was the last. */
+    boolean finish(JobProgress written) throws IOException {
+        if (unwritten.isEmpty()) {
+            prepareManifests(written);
+        }
+        bucket.write(
+                unwritten.firstEntry().getKey(), unwritten.firstEntry().getValue(), spec.sse());
+        unwritten.pollFirstEntry();
+        return unwritten.isEmpty();
+    }
+
+    /** Fails unless the bucket has all files that were written. */
+    private void prepareManifests(JobProgress written) throws IOException {
         List<ExportLayout.Entry> files = listData(written.files().files());
         if (files.size() != written.files().files()
                 || files.stream().mapToLong(ExportLayout.Entry::items).sum() != written.items()) {
@@ -130,8 +144,7 @@ final class ExportFiles {
                                         spec.sse().keyId()),
                         spec.format().name(),
                         written.sizeBytes());
-        layout.writeManifests(
-                summary, files, (key, content) -> bucket.write(key, content, spec.sse()));
+        layout.writeManifests(summary, files, unwritten::put);
     }
 
     /**

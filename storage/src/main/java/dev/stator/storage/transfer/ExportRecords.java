@@ -13,6 +13,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.storage.archive.jobs.CursorFeed;
 import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.jobs.ResumingCursor;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -39,7 +40,8 @@ final class ExportRecords {
     private final ItemSource.Cursor past;
     private ItemSource.@Nullable Entry nextPresent;
     private ItemSource.@Nullable Entry nextPast;
-    private boolean hasBegun;
+    private boolean needsPresent = true;
+    private boolean needsPast = true;
 
     ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) {
         export = task.transfer();
@@ -58,16 +60,18 @@ final class ExportRecords {
             Optional<KeyRange> range) {
         return micros.isEmpty() || range.isEmpty()
                 ? () -> null
-                : archive.openLazily(task.sourceAt(micros.get()), range.get());
+                : new ResumingCursor(archive, task.sourceAt(micros.get()), range.get());
     }
 
-    /** Returns what the next key comes to, or null behind the last one. */
+    /**
+     * Returns what the next key comes to, or null behind the last one. A failed call can be
+     * repeated.
+     */
     @Nullable Next next() throws IOException {
-        if (!hasBegun) {
-            hasBegun = true;
-            nextPresent = present.next();
-            nextPast = past.next();
-        }
+        nextPresent = needsPresent ? present.next() : nextPresent;
+        needsPresent = false;
+        nextPast = needsPast ? past.next() : nextPast;
+        needsPast = false;
         ItemSource.Entry after = nextPresent;
         ItemSource.Entry before = nextPast;
         if (after != null && before != null) {
@@ -79,8 +83,8 @@ final class ExportRecords {
         if (either == null) {
             return null;
         }
-        nextPresent = after == null ? nextPresent : present.next();
-        nextPast = before == null ? nextPast : past.next();
+        needsPresent = after != null;
+        needsPast = before != null;
         Optional<StoredItem> newImage = Optional.ofNullable(after).map(ItemSource.Entry::item);
         Optional<StoredItem> oldImage = Optional.ofNullable(before).map(ItemSource.Entry::item);
         Optional<ExportRecord> record =

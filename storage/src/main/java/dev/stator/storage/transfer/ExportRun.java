@@ -81,9 +81,8 @@ final class ExportRun implements JobRun {
     /** A turn ends between two pieces, so a step reads whether the turn is over or not. */
     @Override
     public long step(boolean mayRead) throws IOException {
-        if (hasReadAll) {
-            files.finish(progress);
-            isDone = true;
+        if (hasReadAll && piece == null) {
+            isDone = files.finish(progress);
             return 0;
         }
         Piece open = piece == null ? new Piece(progress.after()) : piece;

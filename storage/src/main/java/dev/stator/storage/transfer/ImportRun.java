@@ -48,11 +48,6 @@ final class ImportRun implements JobRun {
     }
 
     @Override
-    public boolean survivesFailure() {
-        return true;
-    }
-
-    @Override
     public JobProgress progress() {
         return loader.progress();
     }

@@ -26,6 +26,8 @@ final class MemoryBucket implements Bucket {
     Fault fault = (_, _) -> {};
     boolean isEncrypted;
     int reads;
+    Fault writeFault = (_, _) -> {};
+    private int writes;
 
     /** What follows the digits in the ETag of an object that was uploaded in parts. */
     String parts = "";
@@ -76,7 +78,8 @@ final class MemoryBucket implements Bucket {
     }
 
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) {
+    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+        writeFault.apply(++writes, content);
         objects.put(key, content);
     }
 }

@@ -78,6 +78,8 @@ class TransferRunsTest {
 
     private final MemoryBucket bucket = new MemoryBucket();
     private final List<Item> loaded = new ArrayList<>();
+    private MemoryBucket.Fault archiveFault = (_, _) -> {};
+    private int archiveReads;
 
     private static Transfer transferOf(TransferSpec spec) {
         return new Transfer(
@@ -263,7 +265,10 @@ class TransferRunsTest {
                                     .filter(entry -> range.contains(entry.key()))
                                     .sorted(Comparator.comparing(ItemSource.Entry::key))
                                     .iterator();
-                    return () -> entries.hasNext() ? entries.next() : null;
+                    return () -> {
+                        archiveFault.apply(++archiveReads, new byte[0]);
+                        return entries.hasNext() ? entries.next() : null;
+                    };
                 };
         return new ExportRun(
                 new ExportRecords(
@@ -287,6 +292,34 @@ class TransferRunsTest {
 
     private List<String> dataKeys() {
         return bucket.objects.keySet().stream().filter(key -> key.contains("/data/")).toList();
+    }
+
+    @Test
+    void anExportWritesTheSameObjectsIfEveryOtherCallFails() throws IOException {
+        List<Item> items =
+                IntStream.range(0, 25).mapToObj(key -> item(key, "x".repeat(400_000))).toList();
+        finish(export(items, ExportFilter.NONE, JobProgress.NONE));
+        Map<String, byte[]> expected = Map.copyOf(bucket.objects);
+        bucket.objects.clear();
+        archiveFault =
+                (call, _) -> {
+                    if (call % 2 == 0) {
+                        throw new IOException("cut");
+                    }
+                };
+        bucket.writeFault = archiveFault;
+
+        ExportRun run = export(items, ExportFilter.NONE, JobProgress.NONE);
+        for (int i = 0; i < 100 && run.state() != JobWorker.State.DONE; i++) {
+            try {
+                run.step(true);
+            } catch (IOException e) {
+                assertThat(e).hasMessage("cut");
+            }
+        }
+
+        assertThat(run.state()).isEqualTo(JobWorker.State.DONE);
+        assertThat(bucket.objects).containsExactlyInAnyOrderEntriesOf(expected);
     }
 
     @Test

@@ -277,7 +277,8 @@ public final class ArchiveWorker implements JobWorker {
             return new Loader(
                     own,
                     target,
-                    new CursorFeed(source.openLazily(moment, CursorFeed.rest(from)), from));
+                    new CursorFeed(
+                            new ResumingCursor(source, moment, CursorFeed.rest(from)), from));
         }
         return others.open(task, from, own);
     }

@@ -136,7 +136,6 @@ final class AssignedJob {
             boolean isStuck = nowNanos() - workedNanos >= STUCK_NANOS;
             if (report.state() == State.DONE
                     || report.state() == State.FAILED
-                    || (run != null && hasFailed && !run.survivesFailure())
                     || (run != null
                             && isTurnOver
                             && (isStuck || (!hasFailed && run.isDrained())))) {
@@ -157,9 +156,7 @@ final class AssignedJob {
             }
             long waitNanos = run.step(!isTurnOver);
             dueNanos = nowNanos() + waitNanos;
-            if (run.survivesFailure() || !run.progress().equals(report.progress())) {
-                retryNanos = 0;
-            }
+            retryNanos = 0;
             report = new Report(order.id(), run.state(), run.progress(), run.reason());
             workedNanos = run.state() == State.WAITING ? workedNanos : nowNanos();
         } catch (JobFailedException e) {

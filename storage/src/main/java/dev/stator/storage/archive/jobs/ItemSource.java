@@ -18,12 +18,21 @@ public interface ItemSource {
     /** The items of one range. */
     interface Cursor {
         /**
-         * Returns the next item, or null behind the last one. After an exception the cursor is not
-         * used again.
+         * Returns the next item, or null behind the last one. A call that has failed can be
+         * repeated, unless an object was bad or items are lost.
          *
          * @throws IOException as {@link ItemSource#open} does
          */
         @Nullable Entry next() throws IOException;
+    }
+
+    /** The cursor's archive was closed. A new cursor opens it again. */
+    final class ClosedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public ClosedException() {
+            super("the old archive was closed, and is opened again");
+        }
     }
 
     /** The items will never be readable. */
@@ -40,19 +49,4 @@ public interface ItemSource {
      *     that may pass
      */
     Cursor open(TableMoment moment, KeyRange range) throws IOException;
-
-    /** Returns a cursor that is opened by its first read. */
-    default Cursor openLazily(TableMoment moment, KeyRange range) {
-        return new Cursor() {
-            private @Nullable Cursor opened;
-
-            @Override
-            public @Nullable Entry next() throws IOException {
-                if (opened == null) {
-                    opened = open(moment, range);
-                }
-                return opened.next();
-            }
-        };
-    }
 }

@@ -30,7 +30,7 @@ public interface JobRun extends AutoCloseable {
     }
 
     /**
-     * Does a bounded piece of work.
+     * Does a bounded piece of work. After a failure, the next step repeats the call that failed.
      *
      * @param mayRead false if the turn is over: the run then works towards {@link #isDrained}
      * @return the nanoseconds until the next step is due, unless the run wakes the worker
@@ -49,11 +49,6 @@ public interface JobRun extends AutoCloseable {
 
     /** Returns whether no work is lost if the run ends now. */
     boolean isDrained();
-
-    /** Returns whether a step that has failed can be repeated. Otherwise the run is then closed. */
-    default boolean survivesFailure() {
-        return false;
-    }
 
     /** Returns whether the next step may block in a call to a store. */
     default boolean callsStore() {

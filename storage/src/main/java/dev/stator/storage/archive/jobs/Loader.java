@@ -212,16 +212,19 @@ public final class Loader implements JobRun {
     private Batch read() throws IOException {
         List<Row> rows = new ArrayList<>();
         long endBytes = feed.progress().sizeBytes() + BATCH_BYTES;
-        while (rows.size() < BATCH_ITEMS_MAX && feed.progress().sizeBytes() < endBytes) {
-            Row row = feed.next();
-            if (row == null) {
-                break;
+        try {
+            while (rows.size() < BATCH_ITEMS_MAX && feed.progress().sizeBytes() < endBytes) {
+                Row row = feed.next();
+                if (row == null) {
+                    break;
+                }
+                rows.add(row);
             }
-            rows.add(row);
+        } finally {
+            // After a failure the feed goes on behind these rows.
+            batches.add(new Batch(rows, feed.progress()));
         }
-        Batch batch = new Batch(rows, feed.progress());
-        batches.add(batch);
-        return batch;
+        return batches.getLast();
     }
 
     private void send(Batch batch) {

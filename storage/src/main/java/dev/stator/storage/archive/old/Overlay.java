@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
@@ -109,7 +110,7 @@ final class Overlay implements ObjectStore, AutoCloseable {
 
     private void checkOpen() throws IOException {
         if (isClosed) {
-            throw new IOException("the old archive was closed, and is opened again");
+            throw new ItemSource.ClosedException();
         }
     }
 

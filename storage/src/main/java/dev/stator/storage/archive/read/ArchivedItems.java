@@ -71,19 +71,21 @@ public final class ArchivedItems {
             try {
                 return read();
             } catch (MissingObjectException | DamagedObjectException e) {
+                // A malformed block leaves its cursor within a version, and the refresh may fail.
+                resume(manifest);
                 latest.refresh();
                 if (latest.get().head().number() == manifest.head().number()) {
                     throw e;
                 }
-                resume();
+                resume(latest.get());
             }
         }
     }
 
-    private void resume() throws NotRestorableException {
+    private void resume(Manifest next) throws NotRestorableException {
         KeyRange rest = new KeyRange(isDecided ? placementKey.next() : placementKey, range.to());
-        selection = source.in(latest.get(), rest);
-        manifest = latest.get();
+        selection = source.in(next, rest);
+        manifest = next;
         versions = versionsOf(rest);
         key = Bytes.EMPTY;
     }

@@ -61,6 +61,7 @@ class ArchiveWorkerTest {
     private Runnable onRead = () -> {};
     private long nowNanos;
     private int reads;
+    private int opens;
 
     /** The read of this number throws the failure. */
     private int failingRead = -1;
@@ -77,6 +78,7 @@ class ArchiveWorkerTest {
     }
 
     private ItemSource.Cursor open(TableMoment moment, KeyRange range) {
+        opens++;
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
@@ -251,6 +253,25 @@ class ArchiveWorkerTest {
         assertThat(report().reason()).isEqualTo("the store is away");
         finish();
         assertThat(loaded.get(new TableId(1))).hasSize(ITEMS);
+    }
+
+    @Test
+    void aFailedReadIsRepeatedWhereItFailed() {
+        onRead = () -> failingRead = reads % 50 == 0 ? reads : -1;
+        begin();
+        finish();
+
+        assertThat(loaded.get(new TableId(1))).hasSize(ITEMS);
+        assertThat(opens).isOne();
+    }
+
+    @Test
+    void aReadThatKeepsFailingGetsANewCursorBehindTheLastItem() {
+        onRead = () -> failingRead = opens == 1 && reads > 5 ? reads : -1;
+        begin();
+        finish();
+
+        assertThat(reads).isEqualTo(ITEMS + 1 + ResumingCursor.FAILURES_MAX);
     }
 
     @Test
