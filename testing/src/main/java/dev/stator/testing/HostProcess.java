@@ -54,7 +54,13 @@ final class HostProcess {
             log = Files.createTempFile("stator-testing", ".log");
             log.toFile().deleteOnExit();
             process =
-                    new ProcessBuilder(Program.command(program, "test-host"))
+                    new ProcessBuilder(
+                                    Program.command(
+                                            program,
+                                            "test-host",
+                                            "--cors="
+                                                    + System.getProperty(
+                                                            "stator.testing.cors", "*")))
                             .redirectError(log.toFile())
                             .start();
             answers = process.inputReader(StandardCharsets.UTF_8);

@@ -64,7 +64,7 @@ final class Program {
     }
 
     /** How the program is run, by its own script or, where there is no shell, by Java directly. */
-    static List<String> command(Path program, String subcommand) {
+    static List<String> command(Path program, String... arguments) {
         Path ownJava = program.resolve("runtime/bin/java");
         boolean runsHere =
                 System.getProperty("os.name").equals("Linux")
@@ -82,7 +82,7 @@ final class Program {
         }
         command.add("-Djava.library.path=" + program.resolve("lib/native"));
         command.addAll(List.of("-jar", program.resolve("stator-server.jar").toString()));
-        command.add(subcommand);
+        command.addAll(List.of(arguments));
         return command;
     }
 

@@ -140,6 +140,7 @@ class ConfigurationPageTest {
                     Map.entry("bucketStore", "buckets"),
                     Map.entry("buckets", "[{name: abc, accounts: '123456789012'}]"),
                     Map.entry("console", "false"),
+                    Map.entry("cors", "none"),
                     Map.entry("host", "127.0.0.1"),
                     Map.entry("port", "0"),
                     Map.entry("dataDir", "data"),

@@ -40,6 +40,7 @@ final class Announcement {
         if (config.access().console()) {
             all.add(2, console(url));
         }
+        warnOfPages(config.access(), all);
         server.warnings().forEach(warning -> all.add(all.size() - 1, "  WARNING   " + warning));
         return all;
     }
@@ -74,12 +75,23 @@ final class Announcement {
                         : "  probe     " + url + "/ready");
         lines.add("Ctrl-C stops it.");
         List<String> all = withMetrics(server, lines.toArray(String[]::new));
+        if (isRouter) {
+            warnOfPages(config.access(), all);
+        }
         if (self.roles().has(NodeRole.STORAGE) && config.archive().location().isEmpty()) {
             all.add(
                     all.size() - 1,
                     "  WARNING   no archive: nothing can be backed up or restored. Set the key 'archive' on all nodes");
         }
         return all;
+    }
+
+    private static void warnOfPages(ClientAccess access, List<String> lines) {
+        if (access.credentials().isEmpty() && access.cors().allowsAny()) {
+            lines.add(
+                    lines.size() - 1,
+                    "  browsers  any web page can reach the tables; limit that with --cors, or the key 'cors'");
+        }
     }
 
     /** The lines, and before the last two where metrics are, if they are anywhere. */

@@ -80,11 +80,7 @@ final class DynamoDbLocalFlags {
             case "-dbPath" -> dbPath(value(flag, attached));
             case "-help", "-version" -> translated.add("-" + flag);
             case "-jar" -> jar(value(flag, attached));
-            case "-cors" -> {
-                if (!value(flag, attached).equals("*")) {
-                    notes.accept("-cors has no effect: pages of every origin may call");
-                }
-            }
+            case "-cors" -> translated.add("--cors=" + value(flag, attached));
             case "-delayTransientStatuses" ->
                     notes.accept(flag + " has no effect: a table is ACTIVE as soon as it serves");
             case "-sharedDb",

@@ -68,6 +68,7 @@ final class NodeCommand implements Callable<Integer> {
                             "Join the cluster of the other nodes in the file where this node is in none. The file may list"
                                     + " some of them only.")
                     .build();
+    private final OptionSpec cors = SharedOptions.cors();
     private final OptionSpec throttling = SharedOptions.throttling();
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
@@ -111,6 +112,7 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(join)
                         .addOption(newZone)
                         .addOption(role)
+                        .addOption(cors)
                         .addOption(metricsPort)
                         .addOption(throttling)
                         .addOption(logLevel);
@@ -178,6 +180,7 @@ final class NodeCommand implements Callable<Integer> {
         Path file = config.getValue();
         NodeConfig read =
                 ConfigFile.read(file)
+                        .withCors(cors.getValue())
                         .node(
                                 name.getValue(),
                                 new NodeFlags(

@@ -68,6 +68,18 @@ final class SharedOptions {
                 .build();
     }
 
+    static OptionSpec cors() {
+        return OptionSpec.builder("--cors")
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .splitRegex(",")
+                .arity("1")
+                .paramLabel("ORIGINS")
+                .description(
+                        "Let only web pages of these origins call the API, with commas between them; or none. Default: *, which is every page.")
+                .build();
+    }
+
     static OptionSpec throttling() {
         return OptionSpec.builder("--throttling")
                 .type(ThrottlingMode.class)

@@ -66,6 +66,7 @@ final class StartCommand implements Callable<Integer> {
                                     + " templates, dynamodump folders, NoSQL Workbench models, and"
                                     + " files with items named after the tables. Each is loaded once.")
                     .build();
+    private final OptionSpec cors = SharedOptions.cors();
     private final OptionSpec asLocal =
             OptionSpec.builder(DynamoDbLocalFlags.AS_LOCAL)
                     .type(boolean.class)
@@ -90,6 +91,7 @@ final class StartCommand implements Callable<Integer> {
                         .addOption(dataDir)
                         .addOption(inMemory)
                         .addOption(seed)
+                        .addOption(cors)
                         .addOption(asLocal)
                         .addOption(config)
                         .addOption(metricsPort)
@@ -109,8 +111,8 @@ final class StartCommand implements Callable<Integer> {
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
                         "region, tls, console, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
-                        "archiveKeyFile, archiveSpool, archiveSize, throttling, and credentials or",
-                        "credentialsFile:",
+                        "archiveKeyFile, archiveSpool, archiveSize, bucketStore, buckets, alarmWebhooks, cors,",
+                        "throttling, and credentials or credentialsFile:",
                         "",
                         "  port: 8000",
                         "  dataDir: /var/lib/stator        # relative paths start at the file's"
@@ -128,7 +130,7 @@ final class StartCommand implements Callable<Integer> {
                         "credentialsFile names a file with such a list, which is read again"
                                 + " whenever it changes.",
                         "",
-                        "The flags of DynamoDB Local work too: -inMemory, -dbPath DIR, -port PORT, -sharedDb.",
+                        "The flags of DynamoDB Local work too: -inMemory, -dbPath DIR, -port PORT, -sharedDb, -cors.",
                         "",
                         "Examples:",
                         "  stator start                             port 8000, data in"
@@ -163,7 +165,10 @@ final class StartCommand implements Callable<Integer> {
                         Optional.ofNullable(metricsPort.getValue()));
         Optional<Path> file = Optional.ofNullable(config.getValue());
         EmbeddedConfig read =
-                file.map(ConfigFile::read).orElseGet(ConfigFile::empty).embedded(flags);
+                file.map(ConfigFile::read)
+                        .orElseGet(ConfigFile::empty)
+                        .withCors(cors.getValue())
+                        .embedded(flags);
         return read.withScrub(scrub.over(read.scrub()))
                 .withThrottling(
                         Objects.requireNonNullElse(throttling.getValue(), read.throttling()))

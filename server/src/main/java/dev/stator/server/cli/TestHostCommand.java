@@ -1,8 +1,9 @@
 package dev.stator.server.cli;
 
-import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * {@code stator test-host}: clusters in memory for the tests of another process, which starts this
@@ -32,6 +34,7 @@ final class TestHostCommand implements Callable<Integer> {
 
     private final ServerLauncher launcher;
     private final Console console;
+    private final OptionSpec cors = SharedOptions.cors();
     private final Map<String, RunningServer> running = new HashMap<>();
 
     TestHostCommand(ServerLauncher launcher, Console console) {
@@ -40,7 +43,8 @@ final class TestHostCommand implements Callable<Integer> {
     }
 
     CommandSpec spec() {
-        CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("test-host");
+        CommandSpec spec =
+                CommandSpec.wrapWithoutInspection(this).name("test-host").addOption(cors);
         spec.usageMessage().hidden(true);
         return spec;
     }
@@ -78,7 +82,10 @@ final class TestHostCommand implements Callable<Integer> {
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.InMemory(),
-                        ClientAccess.OPEN);
+                        ConfigFile.empty()
+                                .withCors(cors.getValue())
+                                .embedded(EmbeddedFlags.NONE)
+                                .access());
         try {
             RunningServer server = launcher.start(config);
             String url = "http://127.0.0.1:" + server.httpAddress().getPort();

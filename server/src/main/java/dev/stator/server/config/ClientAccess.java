@@ -1,8 +1,10 @@
 package dev.stator.server.config;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * How clients reach the server, and who they may be.
@@ -19,7 +21,8 @@ public record ClientAccess(
         Optional<Path> credentialsFile,
         Optional<String> region,
         Optional<TlsFiles> tls,
-        boolean console) {
+        boolean console,
+        WebOrigins cors) {
     public static final String DEFAULT_REGION = "us-east-1";
 
     private static final int REGION_LENGTH_MAX = 40;
@@ -38,11 +41,21 @@ public record ClientAccess(
             Optional<Path> credentialsFile,
             Optional<String> region,
             Optional<TlsFiles> tls) {
-        this(credentials, credentialsFile, region, tls, true);
+        this(credentials, credentialsFile, region, tls, true, WebOrigins.ANY);
     }
 
     public ClientAccess withoutConsole() {
-        return new ClientAccess(credentials, credentialsFile, region, tls, false);
+        return new ClientAccess(credentials, credentialsFile, region, tls, false, cors);
+    }
+
+    /**
+     * Returns the test of a browser's Host header. A loopback address is all that protects a server
+     * without credentials, and any site can point its own name there (DNS rebinding).
+     */
+    public Predicate<String> browserHosts(Endpoint listener) {
+        InetAddress address = listener.resolve().getAddress();
+        boolean isChecked = credentials.isEmpty() && address != null && address.isLoopbackAddress();
+        return host -> !isChecked || cors.knowsHost(host, listener.host());
     }
 
     /** The region of the cluster, where nobody says which. */

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration file. One layout serves both commands: {@code stator start} reads {@code host},
@@ -47,6 +48,7 @@ public final class ConfigFile {
     private final Path directory;
     private final String fileName;
     private final ConfigSection top;
+    private Optional<WebOrigins> corsFlag = Optional.empty();
 
     private ConfigFile(Path directory, String fileName, ConfigSection top) {
         this.directory = directory;
@@ -108,6 +110,12 @@ public final class ConfigFile {
     private static ConfigSection section(String text, Path file) {
         String name = file.toString();
         return new ConfigSection(YamlDocument.parse(text, name), name, "");
+    }
+
+    /** Lets the words of {@code --cors}, if given, win over the key. */
+    public ConfigFile withCors(@Nullable List<String> words) {
+        corsFlag = Optional.ofNullable(words).map(WebOrigins::parse);
+        return this;
     }
 
     /** What {@code stator start} takes from the file; a flag that is present wins. */
@@ -298,6 +306,7 @@ public final class ConfigFile {
 
     /** Who clients may be; asked for by both commands. */
     private ClientAccess access() {
+
         Optional<Path> file = top.parsed("credentialsFile", this::path);
         Optional<String> region = top.parsed("region", ConfigFile::region);
         Optional<TlsFiles> tls = top.section("tls").map(this::tlsFiles);
@@ -309,12 +318,17 @@ public final class ConfigFile {
             throw top.refuse(
                     "credentials", "names no access key; leave the key out to accept every one");
         }
+        Optional<WebOrigins> cors =
+                top.isEmptyList("cors")
+                        ? Optional.of(WebOrigins.parse(List.of()))
+                        : top.parsedWords("cors", WebOrigins::parse);
         return new ClientAccess(
                 file.map(CredentialsFile::read).orElse(inline),
                 file,
                 region,
                 tls,
-                top.bool("console").orElse(true));
+                top.bool("console").orElse(true),
+                corsFlag.or(() -> cors).orElse(WebOrigins.ANY));
     }
 
     private TlsFiles tlsFiles(ConfigSection section) {

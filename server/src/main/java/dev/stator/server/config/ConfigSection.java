@@ -154,6 +154,10 @@ final class ConfigSection {
         }
     }
 
+    boolean isEmptyList(String key) {
+        return ask(key) instanceof YamlNode.Sequence list && list.elements().isEmpty();
+    }
+
     boolean has(String key) {
         return mapping.entries().containsKey(key);
     }

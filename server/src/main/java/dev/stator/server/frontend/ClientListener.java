@@ -9,6 +9,7 @@ import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.http.ApiHandler;
+import dev.stator.server.http.BrowserAccess;
 import dev.stator.server.http.HttpServer;
 import dev.stator.server.http.HttpServerConfig;
 import dev.stator.server.launch.StartException;
@@ -36,10 +37,16 @@ public final class ClientListener implements AutoCloseable {
     private static final int EVENT_LOOPS_MAX = 4;
 
     private final HttpServer http;
+    private final ClientAccess access;
     private final List<FileWatch> watches;
     private final Optional<TlsIdentity> tls;
 
-    private ClientListener(HttpServer http, List<FileWatch> watches, Optional<TlsIdentity> tls) {
+    private ClientListener(
+            HttpServer http,
+            List<FileWatch> watches,
+            Optional<TlsIdentity> tls,
+            ClientAccess access) {
+        this.access = access;
         this.tls = tls;
         this.http = http;
         this.watches = watches;
@@ -64,11 +71,13 @@ public final class ClientListener implements AutoCloseable {
         HttpServerConfig config =
                 HttpServerConfig.on(endpoint.host(), endpoint.port(), loops, memory.requestBytes())
                         .forRegion(access.regionName())
-                        .withConsole(console(access));
+                        .forBrowsers(
+                                console(access),
+                                new BrowserAccess(access.cors(), access.browserHosts(endpoint)));
         try {
             HttpServer http = HttpServer.start(config, tls, verifier, handler, sharedThreads);
             watches.forEach(FileWatch::start);
-            return new ClientListener(http, watches, tls);
+            return new ClientListener(http, watches, tls, access);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
@@ -96,6 +105,10 @@ public final class ClientListener implements AutoCloseable {
         TlsIdentity identity = new TlsIdentity(files);
         watches.add(new FileWatch(files.paths(), identity::read));
         return identity;
+    }
+
+    public ClientAccess access() {
+        return access;
     }
 
     public InetSocketAddress address() {

@@ -55,6 +55,7 @@ final class ApiFrontDoor {
     private final HttpResponses responses;
     private final ApiHandler handler;
     private final int bodyBytesMax;
+    private final BrowserAccess browsers;
     private final Optional<ConsoleDoor> console;
 
     ApiFrontDoor(
@@ -68,6 +69,7 @@ final class ApiFrontDoor {
         this.responses = responses;
         this.handler = handler;
         bodyBytesMax = config.limits().bodyBytes();
+        browsers = config.browsers();
         console = config.console().map(ConsoleDoor::new);
     }
 
@@ -115,13 +117,17 @@ final class ApiFrontDoor {
             exchange.asksReadiness();
             handler.handle(new ApiCall(PROBE, NOBODY, exchange));
             return;
-        } else if (method.equals(HttpMethod.OPTIONS) && exchange.crossOrigin()) {
+        } else if (method.equals(HttpMethod.OPTIONS) && exchange.origin() != null) {
             exchange.respond(HttpResponses.preflight(exchange, request));
             return;
         } else if (reads && console.isPresent()) {
             Optional<String> file = ConsoleSite.nameIn(target.pathAndQuery());
             if (file.isPresent()) {
-                console.get().serve(exchange, request.headers(), file.get());
+                if (browsers.knowsHost(target)) {
+                    console.get().serve(exchange, request.headers(), file.get());
+                } else {
+                    exchange.respond(HttpResponses.forbidden(exchange, BrowserAccess.OTHER_HOST));
+                }
                 return;
             }
         }
@@ -164,7 +170,7 @@ final class ApiFrontDoor {
         if (conversion.isEmpty() || console.isEmpty()) {
             return false;
         }
-        ConsoleDoor.refuseOtherOrigins(exchange, request, target);
+        browsers.refuseOtherOrigins(exchange, request, target);
         exchange.sender().verified(verify(request, target, sent).accountId());
         console.get().convert(exchange, conversion.get(), sent);
         return true;
@@ -182,8 +188,10 @@ final class ApiFrontDoor {
             throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
         }
         exchange.isOf(operation.get());
-        if (exchange.crossOrigin() && operation.get().isForOperators()) {
-            ConsoleDoor.refuseOtherOrigins(exchange, request, target);
+        // A browser may remember a preflight from before the setting changed.
+        boolean isUnlisted = exchange.origin() != null && exchange.allowedOrigin() == null;
+        if (isUnlisted || operation.get().isForOperators()) {
+            browsers.refuseOtherOrigins(exchange, request, target);
         }
         if (handler.refuses(
                 exchange.sender().account(), operation.get(), exchange.loop().index())) {

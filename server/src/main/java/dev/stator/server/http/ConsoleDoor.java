@@ -13,7 +13,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.Optional;
@@ -24,9 +23,6 @@ import org.slf4j.LoggerFactory;
 
 /** Answers the requests below {@code /console}. No answer is open to pages of other origins. */
 final class ConsoleDoor {
-    private static final ApiError OTHER_ORIGIN =
-            new ApiError.AccessDenied("A web page of another origin may not make this call");
-
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleDoor.class);
 
     private static final int CONVERSIONS_MAX = 2;
@@ -36,28 +32,6 @@ final class ConsoleDoor {
 
     ConsoleDoor(ConsoleSite site) {
         this.site = site;
-    }
-
-    /** Refuses a request that a browser sends for a page which this server has not served. */
-    static void refuseOtherOrigins(Exchange exchange, HttpRequest request, RequestTarget target) {
-        exchange.closeToOtherOrigins();
-        if (isFromOtherOrigin(request, target)) {
-            throw new ApiException(OTHER_ORIGIN);
-        }
-    }
-
-    private static boolean isFromOtherOrigin(HttpRequest request, RequestTarget target) {
-        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        if (origin == null) {
-            return false;
-        }
-        // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
-        String relation = request.headers().get("sec-fetch-site");
-        if (relation != null) {
-            return !relation.equals("same-origin");
-        }
-        return !origin.equalsIgnoreCase("http://" + target.host())
-                && !origin.equalsIgnoreCase("https://" + target.host());
     }
 
     /** Answers GET and HEAD. */

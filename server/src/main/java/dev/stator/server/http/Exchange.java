@@ -40,7 +40,8 @@ final class Exchange extends MeasuredRequest {
     private final byte[] contentType;
     private final BufferBudget.Part memory;
     private final Reservation reservation;
-    private boolean crossOrigin;
+    private final @Nullable String origin;
+    private @Nullable String allowedOrigin;
     private boolean keepAlive;
     private boolean readiness;
     private boolean isRefused;
@@ -62,7 +63,8 @@ final class Exchange extends MeasuredRequest {
         keepAlive = HttpUtil.isKeepAlive(request);
         http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         isHead = request.method().equals(HttpMethod.HEAD);
-        crossOrigin = headers.contains(HttpHeaderNames.ORIGIN);
+        origin = headers.get(HttpHeaderNames.ORIGIN);
+        allowedOrigin = origin == null ? null : connection.browsers().allowed(origin);
         // Only the first of several is looked at, as the service does.
         acceptEncoding = headers.get(HttpHeaderNames.ACCEPT_ENCODING);
         report = headers.get(REPORT);
@@ -196,13 +198,17 @@ final class Exchange extends MeasuredRequest {
         return http10;
     }
 
-    boolean crossOrigin() {
-        return crossOrigin;
+    @Nullable String origin() {
+        return origin;
+    }
+
+    @Nullable String allowedOrigin() {
+        return allowedOrigin;
     }
 
     /** Keeps browsers from showing the response to a page of another origin. */
     void closeToOtherOrigins() {
-        crossOrigin = false;
+        allowedOrigin = null;
     }
 
     @Nullable String acceptEncoding() {

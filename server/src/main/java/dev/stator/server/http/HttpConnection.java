@@ -105,6 +105,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         return sender;
     }
 
+    BrowserAccess browsers() {
+        return server.config().browsers();
+    }
+
     LoopContext loop() {
         return loop;
     }

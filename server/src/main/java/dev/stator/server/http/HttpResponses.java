@@ -23,7 +23,8 @@ final class HttpResponses {
     private static final byte[] CONTENT_TYPE = ascii("content-type: ");
     private static final byte[] CONTENT_ENCODING = ascii("content-encoding: ");
     private static final byte[] ALLOW_ORIGIN = ascii("access-control-allow-origin: ");
-    private static final byte[] ANY = ascii("*");
+    private static final byte[] VARY = ascii("vary: ");
+    private static final byte[] ORIGIN = ascii("Origin");
     private static final byte[] EXPOSE_HEADERS = ascii("access-control-expose-headers: ");
     private static final byte[] EXPOSED =
             ascii("x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date");
@@ -97,8 +98,11 @@ final class HttpResponses {
         return response(HttpResponseStatus.OK, exchange, text(healthText)).withChecksum();
     }
 
-    /** Answers a browser's question whether it may call: anybody may. */
+    /** Answers a browser's question whether it may call. */
     static Response preflight(Exchange exchange, HttpRequest request) {
+        if (exchange.allowedOrigin() == null) {
+            return forbidden(exchange, "The setting 'cors' does not list this origin");
+        }
         Response response = response(HttpResponseStatus.OK, exchange, text(NO_BODY));
         HttpHeaders asked = request.headers();
         String names = asked.get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
@@ -110,6 +114,14 @@ final class HttpResponses {
             response.with(ALLOW_METHODS, ascii(method));
         }
         return response.with(MAX_AGE, PREFLIGHT_SECONDS);
+    }
+
+    static Response forbidden(Exchange exchange, String reason) {
+        return new Response(
+                        HttpResponseStatus.FORBIDDEN,
+                        exchange.requestId(),
+                        text(ascii(reason + "\n")))
+                .with(CONTENT_TYPE, ascii("text/plain"));
     }
 
     /** A bare status, for what is not even a request of the API. */
@@ -162,9 +174,12 @@ final class HttpResponses {
 
     private static Response response(HttpResponseStatus status, Exchange exchange, ByteBuf body) {
         Response response = new Response(status, exchange.requestId(), body);
-        return exchange.crossOrigin()
-                ? response.with(ALLOW_ORIGIN, ANY).with(EXPOSE_HEADERS, EXPOSED)
-                : response;
+        String allowed = exchange.allowedOrigin();
+        return allowed == null
+                ? response
+                : response.with(ALLOW_ORIGIN, ascii(allowed))
+                        .with(VARY, ORIGIN)
+                        .with(EXPOSE_HEADERS, EXPOSED);
     }
 
     static ByteBuf text(byte[] text) {

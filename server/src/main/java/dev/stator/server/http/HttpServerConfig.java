@@ -20,7 +20,8 @@ public record HttpServerConfig(
         String region,
         Limits limits,
         Timeouts timeouts,
-        Optional<ConsoleSite> console) {
+        Optional<ConsoleSite> console,
+        BrowserAccess browsers) {
     public HttpServerConfig(
             String host,
             int port,
@@ -28,7 +29,7 @@ public record HttpServerConfig(
             String region,
             Limits limits,
             Timeouts timeouts) {
-        this(host, port, eventLoops, region, limits, timeouts, Optional.empty());
+        this(host, port, eventLoops, region, limits, timeouts, Optional.empty(), BrowserAccess.ANY);
     }
 
     public HttpServerConfig {
@@ -60,11 +61,12 @@ public record HttpServerConfig(
 
     /** The same for another region. */
     public HttpServerConfig forRegion(String other) {
-        return new HttpServerConfig(host, port, eventLoops, other, limits, timeouts, console);
+        return new HttpServerConfig(
+                host, port, eventLoops, other, limits, timeouts, console, browsers);
     }
 
-    public HttpServerConfig withConsole(Optional<ConsoleSite> site) {
-        return new HttpServerConfig(host, port, eventLoops, region, limits, timeouts, site);
+    public HttpServerConfig forBrowsers(Optional<ConsoleSite> site, BrowserAccess access) {
+        return new HttpServerConfig(host, port, eventLoops, region, limits, timeouts, site, access);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.stator.server.metrics;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -7,6 +8,8 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +19,7 @@ import java.util.function.Supplier;
  */
 public final class MetricsEndpoint implements AutoCloseable {
     private static final String PATH = "/metrics";
+    private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int OK = 200;
     private static final int NO_BODY = -1;
@@ -41,20 +45,35 @@ public final class MetricsEndpoint implements AutoCloseable {
      * @throws IOException if the address cannot be listened on
      */
     public static MetricsEndpoint start(
-            InetSocketAddress address, Supplier<MetricSnapshots> metrics) throws IOException {
+            InetSocketAddress address,
+            Predicate<String> browserHosts,
+            Supplier<MetricSnapshots> metrics)
+            throws IOException {
         if (address.isUnresolved()) {
             throw new IOException("the host is not known");
         }
         HttpServer server = HttpServer.create(address, 0);
         MetricsEndpoint endpoint = new MetricsEndpoint(server, metrics);
-        server.createContext("/", endpoint::answer);
+        server.createContext("/", exchange -> endpoint.answer(exchange, browserHosts));
         server.setExecutor(Thread::startVirtualThread);
         server.start();
         return endpoint;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void answer(HttpExchange exchange, Predicate<String> browserHosts) throws IOException {
         try (exchange) {
+            Headers headers = exchange.getRequestHeaders();
+            // Nothing else marks a browser's GET to its page's own origin over plain HTTP.
+            boolean isBrowser =
+                    headers.containsKey("Origin")
+                            || String.valueOf(headers.getFirst("User-Agent"))
+                                    .startsWith("Mozilla/");
+            if (isBrowser
+                    && !headers.getOrDefault("Host", List.of()).stream().allMatch(browserHosts)) {
+                exchange.sendResponseHeaders(FORBIDDEN, NO_BODY);
+                return;
+            }
+
             boolean isHead = exchange.getRequestMethod().equals("HEAD");
             if (!exchange.getRequestURI().getPath().equals(PATH)
                     || !(isHead || exchange.getRequestMethod().equals("GET"))) {

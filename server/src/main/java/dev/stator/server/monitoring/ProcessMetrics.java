@@ -74,7 +74,9 @@ public final class ProcessMetrics {
             throws StartException {
         try {
             return MetricsEndpoint.start(
-                    endpoint.resolve(), new ProcessMetrics(http, watch, lostZones, others)::gather);
+                    endpoint.resolve(),
+                    http.access().browserHosts(endpoint),
+                    new ProcessMetrics(http, watch, lostZones, others)::gather);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }

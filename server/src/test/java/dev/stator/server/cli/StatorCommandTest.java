@@ -121,6 +121,7 @@ class StatorCommandTest {
         assertThat(launcher.closed).isEqualTo(1);
         assertThat(out())
                 .contains("storage nodes in zones a, b, c")
+                .contains("any web page can reach the tables", "--cors")
                 .contains("http://localhost:8000")
                 .contains("any access key is accepted")
                 .contains(Path.of("stator-data").toAbsolutePath().toString())
@@ -410,8 +411,10 @@ class StatorCommandTest {
                 .contains(
                         "STATOR_JAVA_OPTS",
                         "(shared-local-instance.db) are neither read",
-                        "-cors has no effect",
                         "-delayTransientStatuses has no effect");
+        assertThat(launcher.embedded.access().cors().allows("https://example.com")).isTrue();
+        assertThat(launcher.embedded.access().cors().allows("https://other.test")).isFalse();
+        assertThat(out()).doesNotContain("any web page");
     }
 
     @Test

@@ -3,20 +3,38 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.auth.SigV4Verifier;
+import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.console.ConsoleSite;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConsoleDoorTest {
     private static final String OPTIONS = "{\"Keys\":[\"id\"]}\n";
 
     private static HttpServer start() throws IOException {
+        return start(BrowserAccess.ANY);
+    }
+
+    private static HttpServer startWithCors(String cors) throws IOException {
+        EmbeddedConfig read =
+                ConfigFile.parse("cors: " + cors, Path.of("stator.yaml"))
+                        .embedded(EmbeddedFlags.NONE);
+        return start(
+                new BrowserAccess(read.access().cors(), read.access().browserHosts(read.http())));
+    }
+
+    private static HttpServer start(BrowserAccess browsers) throws IOException {
         HttpServerConfig config =
                 new HttpServerConfig(
                                 "127.0.0.1", 0, 1, "us-west-2", Servers.LIMITS, Servers.TIMEOUTS)
-                        .withConsole(Optional.of(new ConsoleSite("us-west-2", false)));
+                        .forBrowsers(Optional.of(new ConsoleSite("us-west-2", false)), browsers);
         return HttpServer.start(config, SigV4Verifier.permissive(), Servers.ECHO);
     }
 
@@ -85,6 +103,99 @@ class ConsoleDoorTest {
             assertThat(client.exchange(readFile("{}\nid\n")).text()).contains("Keys needs");
             String swelling = OPTIONS + "id," + "n".repeat(1_000) + "\n" + "a,1\n".repeat(2_000);
             assertThat(client.exchange(readFile(swelling)).text()).contains("STATOR_MEMORY");
+        }
+    }
+
+    private static String call(String target, String host, String... headers) {
+        return RawClient.post("None", 2, headers)
+                        .replace("DynamoDB_20120810.None", target)
+                        .replaceFirst("Host: .*", "Host: " + host)
+                + "{}";
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://app.test:3000, true",
+        "http://app.test:3001, false",
+        "https://app.test:3000, false",
+        "https://secure.test, true",
+        "http://bare.test:81, true",
+        "http://notbare.test, false",
+        "http://bare.test.other.test, false",
+        "https://a.wild.test, true",
+        "https://awild.test, false",
+        "null, false"
+    })
+    void onlyListedOriginsCallTheApi(String origin, boolean isListed) throws IOException {
+        try (HttpServer server =
+                        startWithCors(
+                                "http://App.test:3000/, https://secure.test:443, bare.test, https://*.wild.test");
+                RawClient client = new RawClient(server)) {
+            for (String request :
+                    List.of(
+                            get("/", "Origin: " + origin + "\r\n").replace("GET", "OPTIONS"),
+                            call(
+                                    "DynamoDB_20120810.ListTables",
+                                    "localhost",
+                                    "Origin: " + origin))) {
+                RawClient.Response response = client.exchange(request);
+                assertThat(response.status() == 200).isEqualTo(isListed);
+                assertThat(response.headers().get("access-control-allow-origin"))
+                        .isEqualTo(isListed ? origin : null);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost:1, true",
+        "127.0.0.2, true",
+        "[::1]:8000, true",
+        "db.localhost, true",
+        "dev.test:8000, true",
+        "other.test:8000, false",
+        "localhost.other.test, false",
+        "127.0.0.1.other.test, false"
+    })
+    void browsersOperateOnlyUnderLocalOrListedNames(String host, boolean isKnown)
+            throws IOException {
+        String target = "StatorAdmin_20261221.ListNodes";
+        try (HttpServer server = startWithCors("['*', 'http://dev.test:8000']");
+                RawClient client = new RawClient(server)) {
+            assertThat(
+                            client.exchange(call(target, host, "Origin: http://" + host))
+                                    .text()
+                                    .contains("AccessDenied"))
+                    .isEqualTo(!isKnown);
+            assertThat(
+                            client.exchange(
+                                            get("/console/settings.json", "")
+                                                    .replace("Host: x", "Host: " + host))
+                                    .status())
+                    .isEqualTo(isKnown ? 200 : 403);
+            assertThat(client.exchange(call(target, host)).text()).doesNotContain("AccessDenied");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, localhost, 200",
+        "[], localhost, 200",
+        "none, other.test, 400",
+        "\"*\", other.test, 200"
+    })
+    void aNameThatPointsAtTheServerDoesNotPassTheList(String cors, String host, int status)
+            throws IOException {
+        try (HttpServer server = startWithCors(cors);
+                RawClient client = new RawClient(server)) {
+            assertThat(
+                            client.exchange(
+                                            call(
+                                                    "DynamoDB_20120810.ListTables",
+                                                    host,
+                                                    "Origin: http://" + host))
+                                    .status())
+                    .isEqualTo(status);
         }
     }
 }

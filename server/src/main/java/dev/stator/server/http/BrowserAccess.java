@@ -1,0 +1,52 @@
+package dev.stator.server.http;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.server.config.WebOrigins;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What web pages may ask of the server.
+ *
+ * @param hosts accepts the Host headers under which a page counts as the server's own
+ */
+public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
+    static final BrowserAccess ANY = new BrowserAccess(WebOrigins.ANY, _ -> true);
+    static final String OTHER_HOST =
+            "Without credentials, this server answers browsers only under a local host name, or one that the setting 'cors' lists";
+
+    /** Returns the value of Access-Control-Allow-Origin, if the page may read the response. */
+    @Nullable String allowed(String origin) {
+        return origins.allowsAny() ? "*" : origins.allows(origin) ? origin : null;
+    }
+
+    boolean knowsHost(RequestTarget target) {
+        return target.host() == null || hosts.test(target.host());
+    }
+
+    /** Refuses a request that a browser sends for a page which this server has not served. */
+    void refuseOtherOrigins(Exchange exchange, HttpRequest request, RequestTarget target) {
+        String origin = exchange.origin();
+        // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
+        String relation = request.headers().get("sec-fetch-site");
+        String cause =
+                exchange.allowedOrigin() == null ? ": the setting 'cors' does not list it" : "";
+        exchange.closeToOtherOrigins();
+        if (origin != null
+                && !(relation == null ? isOf(target, origin) : relation.equals("same-origin"))) {
+            throw new ApiException(
+                    new ApiError.AccessDenied(
+                            "A web page of another origin may not make this call" + cause));
+        }
+        if ((origin != null || relation != null) && !knowsHost(target)) {
+            throw new ApiException(new ApiError.AccessDenied(OTHER_HOST));
+        }
+    }
+
+    private static boolean isOf(RequestTarget target, String origin) {
+        return origin.equalsIgnoreCase("http://" + target.host())
+                || origin.equalsIgnoreCase("https://" + target.host());
+    }
+}
