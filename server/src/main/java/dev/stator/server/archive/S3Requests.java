@@ -3,6 +3,7 @@ package dev.stator.server.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.files.ExportLayout;
+import dev.stator.storage.archive.jobs.StoreCalls;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -311,7 +312,8 @@ public final class S3Requests {
     /** The SDK has no one type for a wrong profile, a failing credential_process or bad XML. */
     private <T> T send(Call<T> call) throws S3Failure {
         try {
-            return call.make(server.client());
+            S3Client client = server.client();
+            return StoreCalls.make(() -> call.make(client));
         } catch (IOException | RuntimeException e) {
             throw new S3Failure(e);
         }

@@ -12,12 +12,16 @@ import dev.stator.server.archive.MockS3.Answer;
 import dev.stator.server.buckets.S3Bucket;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.S3Access;
+import dev.stator.storage.archive.jobs.StoreCalls;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.KeyManagerFactory;
@@ -85,6 +90,26 @@ class S3FaultsTest {
                         MissingObjectException.class,
                         DamagedObjectException.class,
                         BucketException.class);
+    }
+
+    @Test
+    void anAbortedCallOfAJobIsAnOutageAndClosesItsConnection() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            URI url = URI.create("http://127.0.0.1:" + silent.getLocalPort());
+            Bucket away = new S3Bucket("bucket", server(url, S3Access.NONE, Map.of()));
+            StoreCalls calls = new StoreCalls(() -> 0);
+            var step =
+                    CompletableFuture.runAsync(
+                            () -> calls.run(() -> assertOutage(() -> away.read(LISTED, 0, 1))));
+            try (Socket connection = silent.accept()) {
+                assertThat(connection.getInputStream().read()).isEqualTo('G');
+                calls.abortAfter(0);
+
+                connection.setSoTimeout(15_000); // The client's own timeout is 20 s.
+                var _ = connection.getInputStream().readAllBytes();
+                step.get();
+            }
+        }
     }
 
     static List<Answer> pages() {

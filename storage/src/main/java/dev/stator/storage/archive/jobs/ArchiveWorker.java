@@ -3,7 +3,6 @@ package dev.stator.storage.archive.jobs;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
@@ -22,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A job holds memory only while it has a slot. Restores, exports and imports each have their own
  * slots, and no account gets the last one. A job whose bucket does not answer takes none. Where
- * slots are short, the jobs take turns.
+ * slots are short, the jobs take turns, and one that waits gives its slot up.
  *
  * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step}.
  */
@@ -84,14 +82,6 @@ public final class ArchiveWorker implements JobWorker {
     private @Nullable Turn opening;
 
     /**
-     * @param clock monotonic nanoseconds; any thread may read it
-     * @param wake makes the next step due; any thread may call it
-     */
-    public ArchiveWorker(ItemSource source, LoadPort port, LongSupplier clock, Runnable wake) {
-        this(source, ArchiveWorker::refuse, new JobRun.Surroundings(port, clock, wake));
-    }
-
-    /**
      * @param others opens the tasks that are no {@link JobOrder.Load}
      */
     public ArchiveWorker(
@@ -108,12 +98,6 @@ public final class ArchiveWorker implements JobWorker {
         this.source = source;
         this.others = others;
         this.surroundings = surroundings;
-    }
-
-    private static JobRun refuse(
-            JobOrder.Task task, JobProgress from, JobRun.Surroundings surroundings)
-            throws IOException {
-        throw new IOException("this node runs only restores");
     }
 
     @Override
@@ -141,6 +125,7 @@ public final class ArchiveWorker implements JobWorker {
     private Report reportOf(AssignedJob job) {
         Report own = job.report();
         if (own.state() != State.RUNNING
+                || !job.isOpen()
                 || turns.stream().anyMatch(turn -> turn.job().equals(job))
                 || hasRoom(job, holder -> holder.report().state() == State.WAITING)) {
             return own;
@@ -188,7 +173,9 @@ public final class ArchiveWorker implements JobWorker {
         long nowNanos = nowNanos();
         List<AssignedJob> due = new ArrayList<>();
         for (AssignedJob job : present) {
-            long dueInNanos = job.isReady() ? job.dueInNanos(nowNanos) : IDLE_NANOS;
+            // A job behind waiting ones is not counted until it has a slot.
+            boolean mayBeDue = job.isReady() || (!job.isBusy() && job.isOpen());
+            long dueInNanos = mayBeDue ? job.dueInNanos(nowNanos) : IDLE_NANOS;
             if (dueInNanos <= 0) {
                 due.add(job);
             } else {
@@ -200,25 +187,39 @@ public final class ArchiveWorker implements JobWorker {
         due.sort(
                 Comparator.comparingLong((AssignedJob job) ->
                                 lastTurns.getOrDefault(job.order().accountId(), 0L))
+                        .thenComparing(AssignedJob::isStalled)
                         .thenComparingLong(job -> job.dueInNanos(nowNanos)));
         List<AssignedJob> queued = new ArrayList<>();
         for (AssignedJob job : due) {
-            if (hasRoom(job, _ -> true)) {
+            if (!job.isOpen() || hasRoom(job, _ -> true)) {
                 waitNanos = Math.min(waitNanos, admit(job, nowNanos));
             } else {
                 queued.add(job);
+                waitNanos = Math.min(waitNanos, AssignedJob.SILENT_NANOS);
             }
         }
-        for (Turn turn : running) {
-            boolean isOver =
-                    nowNanos - turn.beganNanos() >= TURN_NANOS
-                            && queued.stream()
-                                    .anyMatch(job ->
-                                            hasRoom(job, holder -> !holder.equals(turn.job())));
-            concurrency.executor().execute(turn.job().nextStep(isOver));
-            waitNanos = 0;
+        for (Turn turn : turns) {
+            AssignedJob job = turn.job();
+            List<AssignedJob> heirs =
+                    queued.stream().filter(heir -> needsSlotOf(heir, job)).toList();
+            boolean isOver = nowNanos - turn.beganNanos() >= TURN_NANOS && !heirs.isEmpty();
+            // Stalled jobs abort no calls: with a slow store, none of them would ever get an
+            // answer.
+            if ((isOver && !job.isBusy()) || !heirs.stream().allMatch(AssignedJob::isStalled)) {
+                job.closeIfStuck();
+            }
+            if (running.contains(turn) && job.isOpen() && job.isReady()) {
+                concurrency.executor().execute(job.nextStep(isOver));
+                waitNanos = 0;
+            }
+            waitNanos = job.isOpen() ? waitNanos : 0;
         }
         return Math.ceilDiv(waitNanos, TimeUnit.MILLISECONDS.toNanos(1));
+    }
+
+    private boolean needsSlotOf(AssignedJob heir, AssignedJob holder) {
+        return !hasRoom(heir, AssignedJob::keepsRun)
+                && hasRoom(heir, job -> job.keepsRun() && !job.equals(holder));
     }
 
     private boolean beginLookup() {
@@ -253,7 +254,9 @@ public final class ArchiveWorker implements JobWorker {
         } else {
             opening = new Turn(job, nowNanos);
         }
-        concurrency.executor().execute(job.nextStep(false));
+        if (job.isReady()) {
+            concurrency.executor().execute(job.nextStep(false));
+        }
         return 0;
     }
 

@@ -1,6 +1,7 @@
 package dev.stator.storage.archive.jobs;
 
 import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker.Report;
 import dev.stator.core.jobs.JobWorker.State;
 import java.io.IOException;
@@ -19,12 +20,15 @@ final class AssignedJob {
     static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A run that has waited so long gives its slot up, although that loses work. */
-    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Items count as lost when so many reads without progress say so, which takes 30 s. */
+    static final int LOSSES_MAX = 16;
 
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    private record Step(long beganNanos, boolean callsStore) {}
+    private record Step(long beganNanos, boolean callsStore, StoreCalls calls) {}
 
     private final JobRun.Opener opener;
     private final JobRun.Surroundings surroundings;
@@ -33,12 +37,17 @@ final class AssignedJob {
     private volatile @Nullable Step step;
     private volatile @Nullable Thread thread;
     private volatile boolean isWoken;
-    private @Nullable JobRun run;
+    private volatile @Nullable JobRun run;
     private boolean hasFailed;
     private long retryNanos;
     private long dueNanos;
 
-    /** When the run was opened, or last ended a step without waiting. */
+    private int losses;
+
+    /** Whether the job has lost its slot while it waited, and has made no progress since. */
+    private boolean isStalled;
+
+    /** When the run last ended a step without waiting. A new run has no work to lose. */
     private long workedNanos;
 
     AssignedJob(JobOrder order, JobRun.Opener opener, JobRun.Surroundings shared) {
@@ -105,6 +114,27 @@ final class AssignedJob {
         return run != null;
     }
 
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    /** Returns whether the run is open, and is not about to close. */
+    boolean keepsRun() {
+        Step present = step;
+        return isOpen() && (present == null || !present.calls().areAborted());
+    }
+
+    /** Ends the run if it has waited for {@link #STUCK_NANOS}, within a call or between calls. */
+    void closeIfStuck() {
+        Step present = step;
+        if (present != null) {
+            present.calls().abortAfter(STUCK_NANOS);
+        } else if (report.state() == State.WAITING && nowNanos() - workedNanos >= STUCK_NANOS) {
+            isStalled = true;
+            close();
+        }
+    }
+
     /** Returns whether a step can begin once it is due. */
     boolean isReady() {
         return !isBusy()
@@ -128,17 +158,17 @@ final class AssignedJob {
      */
     Runnable nextStep(boolean isTurnOver) {
         isWoken = false;
-        step = new Step(nowNanos(), run == null || run.callsStore());
+        StoreCalls calls = new StoreCalls(surroundings.clock());
+        step = new Step(nowNanos(), run == null || run.callsStore(), calls);
         return () -> {
             thread = Thread.currentThread();
-            attempt(isTurnOver);
+            calls.run(() -> attempt(!isTurnOver || hasFailed));
             thread = null;
-            boolean isStuck = nowNanos() - workedNanos >= STUCK_NANOS;
+            isStalled |= calls.areAborted();
             if (report.state() == State.DONE
                     || report.state() == State.FAILED
-                    || (run != null
-                            && isTurnOver
-                            && (isStuck || (!hasFailed && run.isDrained())))) {
+                    || calls.areAborted()
+                    || (run != null && isTurnOver && !hasFailed && run.isDrained())) {
                 close();
                 dueNanos = hasFailed ? dueNanos : nowNanos();
             }
@@ -146,19 +176,23 @@ final class AssignedJob {
         };
     }
 
-    private void attempt(boolean isTurnOver) {
+    private void attempt(boolean mayRead) {
         hasFailed = false;
         try {
             if (run == null) {
                 run = opener.open(order.task(), report.progress(), surroundings);
-                workedNanos = nowNanos();
+                workedNanos = nowNanos() - STUCK_NANOS;
                 return;
             }
-            long waitNanos = run.step(!isTurnOver);
+            long waitNanos = run.step(mayRead);
             dueNanos = nowNanos() + waitNanos;
             retryNanos = 0;
-            report = new Report(order.id(), run.state(), run.progress(), run.reason());
+            tell(run.state(), run.reason());
             workedNanos = run.state() == State.WAITING ? workedNanos : nowNanos();
+        } catch (ItemSource.ItemsLostException e) {
+            tell(++losses < LOSSES_MAX ? State.WAITING : State.FAILED, reasonOf(e));
+            hasFailed = true;
+            dueNanos = nowNanos() + RETRY_NANOS_MAX;
         } catch (JobFailedException e) {
             tell(State.FAILED, reasonOf(e));
         } catch (RuntimeException | Error e) {
@@ -173,12 +207,12 @@ final class AssignedJob {
     }
 
     private void tell(State state, String reason) {
-        report =
-                new Report(
-                        order.id(),
-                        state,
-                        run == null ? report.progress() : run.progress(),
-                        reason);
+        JobProgress progress = run == null ? report.progress() : run.progress();
+        if (!progress.equals(report.progress())) {
+            isStalled = false;
+            losses = 0;
+        }
+        report = new Report(order.id(), state, progress, reason);
     }
 
     static String reasonOf(Exception e) {

@@ -35,7 +35,7 @@ public interface ItemSource {
         }
     }
 
-    /** The items will never be readable. */
+    /** The archive does not give the items. A job fails if that lasts. */
     final class ItemsLostException extends JobFailedException {
         private static final long serialVersionUID = 1L;
 

@@ -144,9 +144,13 @@ public final class Loader implements JobRun {
     @Override
     public long step(boolean mayRead) throws IOException {
         long nowNanos = surroundings.clock().getAsLong();
+        boolean wasWaiting = state() == State.WAITING;
         batches.forEach(batch -> takeOutcome(batch, nowNanos));
         while (!batches.isEmpty() && batches.getFirst().isLoaded) {
             progress = batches.removeFirst().reached;
+        }
+        if (wasWaiting && state() == State.RUNNING) {
+            return 0; // The attempt must be counted again before anything is parsed.
         }
         if (pausedUntilNanos - nowNanos > 0) {
             return pausedUntilNanos - nowNanos;

@@ -166,6 +166,13 @@ public final class OldArchive implements AutoCloseable {
         return true;
     }
 
+    /** Checks the parts again that readers have found bad, since they may be back. */
+    void recheck() {
+        if (isCurrent() && suspects.addAll(failures.keySet())) {
+            mustLoad = true;
+        }
+    }
+
     /** Returns the last view, also if another is on its way. */
     public Optional<View> view() {
         return Optional.ofNullable(view);

@@ -51,14 +51,16 @@ public final class OldSource implements ItemSource {
      * only, or a running archivist may have replaced it, so the next view decides about it.
      */
     private IOException judged(IOException failure, OldArchive archive) {
-        if (failure instanceof NotRestorableException) {
-            return new ItemsLostException(failure);
-        }
         if (failure instanceof ItemsLostException
                 && failure.getCause() instanceof IOException cause
                 && archive.met(cause)) {
             archives.wake();
             return cause;
+        }
+        if (failure instanceof ItemsLostException || failure instanceof NotRestorableException) {
+            archive.recheck();
+            archives.wake();
+            return new ItemsLostException(failure);
         }
         return failure;
     }

@@ -57,7 +57,9 @@ record Selection(
                                 () -> new NotRestorableException("the archive has no table " + id));
         String moment = "the moment " + Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
         if (!table.keeps(micros)) {
-            throw new NotRestorableException("the archive no longer keeps " + moment + " of " + id);
+            throw new NotRestorableException(
+                    "the archive no longer keeps %s of %s: the recovery period or the bound of size has moved the window past it"
+                            .formatted(moment, id));
         }
         Losses losses = new Losses(manifest, table);
         if (losses.keysAt(micros).stream().anyMatch(lost -> lost.intersect(range).isPresent())) {

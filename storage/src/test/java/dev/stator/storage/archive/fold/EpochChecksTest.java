@@ -158,6 +158,7 @@ class EpochChecksTest {
             assertThatThrownBy(() -> source.open(moment, KeyRange.ALL).next())
                     .isInstanceOf(IOException.class);
         }
+        checkAfter(0);
         store.replace(part, bytes);
         assertThat(foundAfter(MINUTE).pins()).containsEntry(pin, "");
         assertThatThrownBy(() -> source.open(moment, KeyRange.ALL))

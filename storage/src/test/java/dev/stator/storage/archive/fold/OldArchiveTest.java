@@ -8,6 +8,7 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.jobs.ResumingCursor;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectWriter;
 import dev.stator.storage.archive.objects.ArchiveKey;
@@ -236,6 +237,32 @@ class OldArchiveTest {
             TableMoment late = TableMoment.of(found(), songs.table, archive.nowMicros);
             assertThatThrownBy(() -> source.open(late, empty))
                     .isInstanceOf(ItemSource.ItemsLostException.class);
+        }
+    }
+
+    @Test
+    void aJobReadsAPartThatWasMissingForAWhile() throws IOException {
+        archive.upload(0, songs.put(1, "one"));
+        long micros = fold(3, "three");
+        String part = names("/layers/").getLast();
+        byte[] bytes = archive.store.read(part);
+        archive.store.delete(part);
+        try (OldArchives archives =
+                new OldArchives(
+                        _ -> place, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
+            ItemSource.Cursor cursor =
+                    new ResumingCursor(
+                            new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES),
+                            TableMoment.of(found(), songs.table, micros),
+                            new KeyRange(OneGroup.key(2), OneGroup.key(3)));
+            for (int i = 0; i < 5; i++) {
+                drain(archives);
+                assertThatThrownBy(cursor::next).isInstanceOf(IOException.class);
+            }
+            archive.store.replace(part, bytes);
+            drain(archives);
+
+            assertThat(cursor.next()).isNull();
         }
     }
 

@@ -30,9 +30,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests the worker and its loader on a scripted source and router. */
 class ArchiveWorkerTest {
@@ -63,6 +66,9 @@ class ArchiveWorkerTest {
     private int reads;
     private int opens;
 
+    /** The store never answers a step that runs on a virtual thread. */
+    private final Semaphore silentCalls = new Semaphore(0);
+
     /** The read of this number throws the failure. */
     private int failingRead = -1;
 
@@ -82,6 +88,15 @@ class ArchiveWorkerTest {
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
+            if (Thread.currentThread().isVirtual()) {
+                return StoreCalls.make(() -> {
+                    silentCalls.release();
+                    while (!Thread.interrupted()) {
+                        LockSupport.park();
+                    }
+                    throw failure;
+                });
+            }
             onRead.run();
             if (reads++ == failingRead) {
                 throw failure;
@@ -118,6 +133,13 @@ class ArchiveWorkerTest {
             }
         }
         throw new AssertionError("the worker never waits");
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(1);
+            settle();
+        }
     }
 
     private void answer(int index, Outcome outcome) {
@@ -276,9 +298,13 @@ class ArchiveWorkerTest {
 
     @Test
     void lostItemsAndARejectedItemFailTheJob() {
-        failingRead = 3;
+        onRead = () -> failingRead = reads;
         failure = new ItemSource.ItemsLostException(new IOException("a layer is missing"));
         begin();
+        pass(29);
+        assertThat(report().state()).isEqualTo(State.WAITING);
+        pass(1);
+        onRead = () -> {};
         assertThat(report())
                 .isEqualTo(new Report(1, State.FAILED, JobProgress.NONE, "a layer is missing"));
 
@@ -358,6 +384,77 @@ class ArchiveWorkerTest {
         assertThat(worker.reports())
                 .extracting(Report::state)
                 .containsExactly(State.WAITING, State.WAITING, State.RUNNING);
+    }
+
+    @Test
+    void itemsThatAreMissingForSecondsAgainAndAgainAreWaitedFor() {
+        failure = new ItemSource.ItemsLostException(new IOException("a layer is missing"));
+        onRead = () -> failingRead = reads % 300 < 10 ? reads : -1;
+        begin();
+        finish();
+
+        assertThat(loaded.get(new TableId(1))).hasSize(ITEMS);
+    }
+
+    @Test
+    @Timeout(60)
+    void aJobWhoseStoreFallsSilentGivesItsSlotUp() throws InterruptedException {
+        begin();
+        List<Thread> steps = new ArrayList<>();
+        executor = step -> steps.add(Thread.startVirtualThread(step));
+        answer(0, LOADED);
+        silentCalls.acquire();
+        executor = Runnable::run;
+        List<JobOrder> both = List.of(order(1, "a", true), order(2, "a", true));
+        worker.assign(both);
+        pass(2);
+        assertThat(steps.getFirst().isAlive()).isTrue();
+        assertThat(worker.reports()).allMatch(report -> report.state() == State.WAITING);
+
+        worker.assign(List.of(order(1, "a", false), order(2, "a", false)));
+        nowNanos = AssignedJob.STUCK_NANOS;
+        worker.step();
+        steps.getFirst().join();
+        pass(1);
+        assertThat(worker.reports())
+                .extracting(Report::state)
+                .containsExactly(State.WAITING, State.RUNNING);
+        assertThat(inFlight).isEmpty();
+        worker.assign(both);
+        settle();
+
+        assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(2));
+        finish();
+        assertThat(loaded.values()).hasSize(2).allMatch(keys -> keys.size() == ITEMS);
+    }
+
+    @Test
+    void aNewJobPassesAllWhoseReadsFail() {
+        onRead = () -> failingRead = reads;
+        List<JobOrder> orders = new ArrayList<>();
+        for (int id = 1; id <= 10; id++) {
+            orders.add(order(id, "a", true));
+        }
+        worker.assign(orders);
+        pass(7);
+        onRead = () -> {};
+        orders.add(order(11, "a", true));
+        worker.assign(orders);
+        settle();
+
+        assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(11));
+    }
+
+    @Test
+    void aJobThatHasWaitedForItsTableReadsNothingUntilItIsCounted() {
+        begin();
+        answer(0, new LoadPort.Deferred("busy"));
+        worker.assign(List.of(order(1, "a", false)));
+        pass(1);
+        answer(0, LOADED);
+
+        assertThat(reads).isEqualTo(Loader.BATCH_ITEMS_MAX);
+        assertThat(report().state()).isEqualTo(State.RUNNING);
     }
 
     @Test
