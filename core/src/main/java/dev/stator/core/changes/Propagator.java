@@ -6,6 +6,7 @@ import dev.stator.core.wire.IndexMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,7 +117,7 @@ public final class Propagator {
         for (IndexFeed feed : feeds.values()) {
             busy |= feed.advance();
         }
-        trim();
+        trim(catalog.get());
         return busy || host.records().bytes() > 0;
     }
 
@@ -166,7 +167,7 @@ public final class Propagator {
         return lags;
     }
 
-    private void trim() {
+    private void trim(TableCatalog catalog) {
         Records records = host.records();
         if (records.bytes() == 0) {
             return;
@@ -185,6 +186,11 @@ public final class Propagator {
         long gain = bytes - records.trimmedBytes();
         boolean due = host.nowNanos() - trimmedAtNanos >= TRIM_NANOS;
         if (gain >= TRIM_BYTES || (gain > 0 && due)) {
+            for (SecondaryIndex.Global index : catalog.kept()) {
+                IndexFeed feed = feeds.get(index.placement().id());
+                long takenLsn = feed == null ? -1 : Math.min(feed.doneLsn(), host.committedLsn());
+                Invariants.check(lsn <= takenLsn, "every index has what is trimmed", lsn, takenLsn);
+            }
             trimmedAtNanos = host.nowNanos();
             host.trim(lsn, bytes);
         }

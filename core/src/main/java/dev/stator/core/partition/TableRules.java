@@ -9,6 +9,7 @@ import dev.stator.core.format.TableCatalog;
 import dev.stator.core.metering.IndexCosts;
 import dev.stator.core.wire.IndexUnits;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -18,6 +19,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
+import dev.stator.replication.Invariants;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -237,7 +239,17 @@ final class TableRules {
     /** Whether the time to live of an item has passed. */
     boolean isExpired(Item item, long nowMillis) {
         ExpiryRule rule = tracking.expiry();
-        return rule != null && rule.isExpired(item, nowMillis / 1_000);
+        if (rule == null || !rule.isExpired(item, nowMillis / 1_000)) {
+            return false;
+        }
+        var setting = catalog == null ? null : catalog.definition().timeToLive();
+        Invariants.check(
+                setting != null
+                        && setting.enabled()
+                        && item.get(setting.attributeName()) instanceof AttributeValue.N(var time)
+                        && time.value().doubleValue() * 1_000 <= nowMillis,
+                "an item expires only after the time in the attribute that the catalog names");
+        return true;
     }
 
     /** Whether an item expires at this time, in seconds since 1970. */

@@ -38,7 +38,8 @@ final class JobProcess {
                 new ArchiveWorker(
                         source,
                         new TransferRuns((_, _) -> bucket, source, process::wallClockMillis),
-                        new JobRun.Surroundings(this::load, process::clockNanos, thread::wake));
+                        new JobRun.Surroundings(this::load, process::clockNanos, thread::wake),
+                        ArchiveWorker.Concurrency.NONE);
     }
 
     void start() {

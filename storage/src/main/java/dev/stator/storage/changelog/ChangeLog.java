@@ -551,6 +551,9 @@ public final class ChangeLog implements AutoCloseable {
 
     /** Forgets all entries and deletes all files, whatever has failed before. */
     void discard() throws IOException {
+        Invariants.check(
+                options.budgetBytes() == Long.MAX_VALUE,
+                "only the backlog is discarded, which unlike the streams has no budget of its own");
         given.clear();
         incomplete.clear();
         endNewest();

@@ -1,10 +1,12 @@
 package dev.stator.storage.changelog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
@@ -67,6 +69,11 @@ class BacklogTest {
         List<Long> lsns = new ArrayList<>();
         backlog.read(GROUP, 0, Long.MAX_VALUE - 1, (entry, _) -> lsns.add(entry.lsn()));
         return lsns;
+    }
+
+    @Test
+    void theFilesOfStreamsAreNeverDiscarded() {
+        assertThatThrownBy(streams::discard).isInstanceOf(Invariants.Violation.class);
     }
 
     @Test

@@ -394,7 +394,8 @@ class TransferRunsTest {
                 new ArchiveWorker(
                         none,
                         new TransferRuns((_, _) -> bucket, none, () -> 0),
-                        new JobRun.Surroundings(port, nanos::get, () -> {}));
+                        new JobRun.Surroundings(port, nanos::get, () -> {}),
+                        ArchiveWorker.Concurrency.NONE);
         Transfer transfer =
                 transferOf(
                         new TransferSpec.Import(

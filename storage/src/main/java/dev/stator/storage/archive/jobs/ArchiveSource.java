@@ -34,7 +34,6 @@ public final class ArchiveSource implements ItemSource {
 
     @Override
     public Cursor open(TableMoment moment, KeyRange range) throws IOException {
-
         ArchiveReader reader = new ArchiveReader(epochs.apply(moment.epoch()), memoryBytes);
         ArchivedItems items = read(() -> reader.at(moment.table(), range, moment.atMicros()));
         return () -> {

@@ -85,11 +85,6 @@ public final class ArchiveWorker implements JobWorker {
      * @param others opens the tasks that are no {@link JobOrder.Load}
      */
     public ArchiveWorker(
-            ItemSource source, JobRun.Opener others, JobRun.Surroundings surroundings) {
-        this(source, others, surroundings, Concurrency.NONE);
-    }
-
-    public ArchiveWorker(
             ItemSource source,
             JobRun.Opener others,
             JobRun.Surroundings surroundings,
@@ -155,10 +150,6 @@ public final class ArchiveWorker implements JobWorker {
         }
     }
 
-    private long nowNanos() {
-        return surroundings.clock().getAsLong();
-    }
-
     /** Begins the steps that are due, and returns the milliseconds until the next call is. */
     public long step() {
         long waitNanos = beginLookup() ? 0 : IDLE_NANOS;
@@ -170,7 +161,7 @@ public final class ArchiveWorker implements JobWorker {
                 turns.remove(turn);
             }
         }
-        long nowNanos = nowNanos();
+        long nowNanos = surroundings.clock().getAsLong();
         List<AssignedJob> due = new ArrayList<>();
         for (AssignedJob job : present) {
             // A job behind waiting ones is not counted until it has a slot.
@@ -266,7 +257,8 @@ public final class ArchiveWorker implements JobWorker {
         int own = 0;
         for (Turn turn : turns) {
             AssignedJob holder = turn.job();
-            if (holder.isOfKindOf(job) && keeps.test(holder)) {
+            if (holder.order().task().getClass() == job.order().task().getClass()
+                    && keeps.test(holder)) {
                 taken++;
                 own += holder.order().accountId().equals(job.order().accountId()) ? 1 : 0;
             }

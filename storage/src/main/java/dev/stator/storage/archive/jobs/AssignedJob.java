@@ -102,10 +102,6 @@ final class AssignedJob {
         return info != null && info.getThreadState() == Thread.State.RUNNABLE && !info.isInNative();
     }
 
-    boolean isOfKindOf(AssignedJob other) {
-        return order.task().getClass().equals(other.order.task().getClass());
-    }
-
     boolean isBusy() {
         return step != null;
     }

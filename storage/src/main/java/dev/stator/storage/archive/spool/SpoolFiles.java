@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.spool;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
@@ -149,6 +150,9 @@ final class SpoolFiles {
         long allowedBytes = allowedBytes();
         while (bytes > allowedBytes && files.size() > 1) {
             SpoolFile newest = files.getLast();
+            Invariants.check(
+                    newest.number() > files.getFirst().number(),
+                    "the oldest file, which may be uploading, never gives way");
             losses.lost(newest.sizeBytes(), "it gives way at " + allowedBytes + " bytes");
             delete(newest);
         }
