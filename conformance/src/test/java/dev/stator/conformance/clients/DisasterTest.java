@@ -261,7 +261,9 @@ class DisasterTest {
 
             Files.move(unmounted, former);
             awaitStatus(client, arn, "AVAILABLE");
-            assertThat(verify(0, present, keyFlag())).contains("it lies in " + former);
+            assertThat(verify(0, present, keyFlag()))
+                    .contains("it lies in " + former)
+                    .containsPattern("elsewhere .* backup left ");
             AccountContents.restore(client, arn, "again");
             assertThat(AccountContents.items(client, "again", null)).isEqualTo(items);
             admin(moved, 0, "restore", "late", "--to=" + good, "--as=back");

@@ -102,6 +102,12 @@ final class ArchiveVerification {
                 case OldBackup old -> {
                     if (entry.state() == State.LEFT_OUT) {
                         state = "left out";
+                    } else if (entry.state() == State.READY
+                            && !old.backup()
+                                    .moment()
+                                    .flatMap(TableMoment::old)
+                                    .equals(Optional.of(summary.old()))) {
+                        state = "elsewhere";
                     }
                     what = nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
                 }

@@ -414,4 +414,20 @@ class S3FaultsTest {
                 .hasFieldOrPropertyWithValue("file", "s3://bucket/")
                 .hasMessage("s3://bucket/: AccessDenied");
     }
+
+    @Test
+    void httpsTakesThePlainProxyWhereItHasNoneOfItsOwn() {
+        URI url = URI.create("https://store.invalid");
+        String proxy = mock.url("http").toString();
+        assertThat(new S3Connections(Map.of("HTTP_PROXY", proxy)).createConnection(url))
+                .isNotNull();
+        // A malformed value shows which variable is read, without a connection.
+        assertThatThrownBy(() ->
+                        new S3Connections(Map.of("HTTP_PROXY", "ftp://x")).createConnection(url))
+                .hasMessageContaining("PROXY");
+        assertThat(
+                        new S3Connections(Map.of("HTTP_PROXY", "ftp://x", "https_proxy", proxy))
+                                .createConnection(url))
+                .isNotNull();
+    }
 }
