@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -493,5 +494,51 @@ class RestoreTest {
                                 "--account",
                                 "111111111111"))
                 .contains("Table not found");
+    }
+
+    @Test
+    void theEarliestTimeIsTakenAsAWholeSecond() {
+        Instant earliest = recovery(SOURCE).earliestRestorableDateTime();
+        client.restoreTableToPointInTime(request ->
+                request.sourceTableName(SOURCE)
+                        .targetTableName("earliest")
+                        .restoreDateTime(Instant.ofEpochSecond(earliest.getEpochSecond())));
+        await("earliest");
+        assertThat(scan("earliest", null)).hasSize(ITEMS);
+    }
+
+    @Test
+    void aSourceOfAnotherRegionNeedsItsEncryptionNamed() {
+        String table = "arn:aws:dynamodb:eu-west-1:123456789012:table/" + SOURCE;
+        assertRefused(
+                "ValidationException",
+                "cross-region",
+                request -> request.sourceTableName(null).sourceTableArn(table));
+        client.restoreTableToPointInTime(request ->
+                request.sourceTableArn(table)
+                        .targetTableName("far")
+                        .restoreDateTime(moment)
+                        .sseSpecificationOverride(sse -> sse.enabled(false)));
+        await("far");
+        assertThat(scan("far", null)).isEqualTo(before);
+
+        String backup =
+                client.createBackup(request -> request.tableName("far").backupName("far"))
+                        .backupDetails()
+                        .backupArn();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() ->
+                        client.describeBackup(request -> request.backupArn(backup))
+                                .backupDescription()
+                                .backupDetails()
+                                .backupStatusAsString()
+                                .equals("AVAILABLE"));
+        client.restoreTableFromBackup(request ->
+                request.backupArn(backup.replace("us-east-1", "eu-west-1"))
+                        .targetTableName("farther")
+                        .sseSpecificationOverride(sse -> sse.enabled(true)));
+        await("farther");
+        assertThat(scan("farther", null)).isEqualTo(before);
     }
 }

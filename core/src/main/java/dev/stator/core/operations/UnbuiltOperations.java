@@ -50,6 +50,11 @@ final class UnbuiltOperations {
                     ofTable(this::noKinesisDestination);
             case DESCRIBE_TABLE_REPLICA_AUTO_SCALING, UPDATE_TABLE_REPLICA_AUTO_SCALING ->
                     fail(notGlobal());
+            case START_BULK_PUT_ITEMS,
+                    DESCRIBE_BULK_OPERATION,
+                    LIST_BULK_OPERATIONS,
+                    CANCEL_BULK_OPERATION ->
+                    fail(unsupported());
             case SEARCH_VECTORS ->
                     ofTable(table ->
                             fail(

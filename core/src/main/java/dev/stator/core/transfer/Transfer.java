@@ -63,6 +63,11 @@ public record Transfer(
         return new Transfer(id, table, region, clientToken, spec, startedMillis, atMillis, changed);
     }
 
+    public Transfer reading(TransferSpec other, long otherMillis) {
+        return new Transfer(
+                id, table, region, clientToken, other, startedMillis, otherMillis, outcome);
+    }
+
     /** Returns the last part of its ARN, which is also the name of an export's folder. */
     public String name() {
         return String.format(Locale.ROOT, "%014d-%08x", startedMillis, (int) id * NAME_FACTOR);

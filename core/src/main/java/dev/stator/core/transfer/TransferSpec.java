@@ -2,6 +2,7 @@ package dev.stator.core.transfer;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /** What a client has asked of an export or an import. The constants have the names of the API. */
 public sealed interface TransferSpec {
@@ -74,6 +75,18 @@ public sealed interface TransferSpec {
             Sse sse,
             ExportFilter filter)
             implements TransferSpec {
+        /** Returns the same with another beginning, if it is an increment. */
+        public Export from(LongUnaryOperator millis) {
+            return new Export(
+                    path,
+                    format,
+                    namesType,
+                    atMillis,
+                    increment.map(it -> new Increment(millis.applyAsLong(it.fromMillis), it.view)),
+                    sse,
+                    filter);
+        }
+
         public ExportType type() {
             return increment.isPresent() ? ExportType.INCREMENTAL_EXPORT : ExportType.FULL_EXPORT;
         }

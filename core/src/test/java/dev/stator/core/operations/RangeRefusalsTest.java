@@ -96,7 +96,7 @@ class RangeRefusalsTest {
                         "k"),
                 refused(
                         "a = :a AND b = a",
-                        "Invalid condition in KeyConditionExpression: Multiple attribute names used"
+                        "Invalid KeyConditionExpression: Invalid condition in KeyConditionExpression: Multiple attribute names used"
                                 + " in one condition",
                         ":a",
                         "k"),

@@ -126,7 +126,8 @@ final class KeyConditionReader {
     }
 
     private static ApiException multipleNames() {
-        return invalidCondition("Multiple attribute names used in one condition");
+        return ApiException.validation(
+                "Invalid KeyConditionExpression: Invalid condition in KeyConditionExpression: Multiple attribute names used in one condition");
     }
 
     private static ApiException invalidOperator(String operator) {

@@ -76,6 +76,13 @@ record KeyEquality(KeyAttribute attribute, AttributeValue value) {
      * @throws ApiException (validation)
      */
     static void checkType(KeyAttribute attribute, AttributeValue value) {
+        if (!(value instanceof AttributeValue.S
+                || value instanceof AttributeValue.N
+                || value instanceof AttributeValue.B)) {
+            throw ApiException.validation(
+                    "Key value must be of type S, N, or B. Key name: %s, Key type: %s"
+                            .formatted(attribute.name(), value.typeName()));
+        }
         if (!attribute.type().matches(value)) {
             throw ApiException.validation(
                     "Key attribute's data type should match its data type in table's schema: Key "

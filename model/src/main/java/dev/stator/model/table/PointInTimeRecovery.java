@@ -22,6 +22,15 @@ public record PointInTimeRecovery(int periodDays, long sinceMillis) {
         return Math.max(sinceMillis, nowMillis - TimeUnit.DAYS.toMillis(periodDays));
     }
 
+    /**
+     * Returns the moment that a client means: some SDKs send the earliest one as a whole second.
+     */
+    public static long meantMillis(long askedMillis, long earliestMillis) {
+        return askedMillis == earliestMillis - Math.floorMod(earliestMillis, 1_000)
+                ? earliestMillis
+                : askedMillis;
+    }
+
     /** Returns the setting with another period. A longer one brings no expired moment back. */
     public PointInTimeRecovery withPeriod(int days, long nowMillis) {
         return days == periodDays ? this : new PointInTimeRecovery(days, earliestMillis(nowMillis));

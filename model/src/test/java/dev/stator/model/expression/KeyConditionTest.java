@@ -115,11 +115,11 @@ class KeyConditionTest {
                 "pk = :s AND sk.a = :s => KeyConditionExpressions cannot have conditions on nested"
                         + " attributes",
                 "pk[0] = :s => KeyConditionExpressions cannot have conditions on nested attributes",
-                "pk = sk => Invalid condition in KeyConditionExpression: Multiple attribute names"
+                "pk = sk => Invalid KeyConditionExpression: Invalid condition in KeyConditionExpression: Multiple attribute names"
                         + " used in one condition",
-                "pk = :s AND sk BETWEEN a AND :s => Invalid condition in KeyConditionExpression:"
+                "pk = :s AND sk BETWEEN a AND :s => Invalid KeyConditionExpression: Invalid condition in KeyConditionExpression:"
                         + " Multiple attribute names used in one condition",
-                "pk = :s AND begins_with(sk, a) => Invalid condition in KeyConditionExpression:"
+                "pk = :s AND begins_with(sk, a) => Invalid KeyConditionExpression: Invalid condition in KeyConditionExpression:"
                         + " Multiple attribute names used in one condition",
                 ":s = :t => Invalid condition in KeyConditionExpression: No key attribute specified",
                 "pk = :s AND :s BETWEEN sk AND :t => Invalid condition in KeyConditionExpression:"

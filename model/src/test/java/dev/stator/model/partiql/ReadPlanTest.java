@@ -200,7 +200,7 @@ class ReadPlanTest {
                 "pk = 1 OR pk = 'a' | pk",
                 "pk = 'a' AND sk IN ['1', 2] | sk",
                 "pk = 1 AND sk = 1 | sk",
-                "pk = true AND (sk = '1' OR sk = '2') | pk",
+                "pk = 2 AND (sk = '1' OR sk = '2') | pk",
                 "1 = pk OR x = 1 | pk",
                 "pk = 1 AND pk = 1.0 | pk",
             })
@@ -209,6 +209,13 @@ class ReadPlanTest {
                 "WHERE " + where,
                 "Key attribute's data type should match its data type in table's schema: Key "
                         + attribute);
+    }
+
+    @Test
+    void aValueThatNoKeyCanHaveIsToldTheTypesOfKeys() {
+        String types = "Key value must be of type S, N, or B. Key name: ";
+        assertRefused("WHERE pk = true", types + "pk, Key type: BOOL");
+        assertRefused("WHERE pk = 'a' AND sk = {'a': 1}", types + "sk, Key type: M");
     }
 
     /** Which of several refusals is told. */

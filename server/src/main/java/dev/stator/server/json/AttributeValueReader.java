@@ -81,7 +81,9 @@ final class AttributeValueReader {
         return in.size().end(value(Position.MEMBER, 1));
     }
 
-    /** The values of ExpressionAttributeValues. */
+    /**
+     * The values of ExpressionAttributeValues, which may be a level deeper than an item can hold.
+     */
     SequencedMap<String, AttributeValue> expressionValues() {
         in.beginMap();
         in.size().begin(Part.EXPRESSION_VALUES);
@@ -90,7 +92,7 @@ final class AttributeValueReader {
         while ((name = in.nextKey()) != null) {
             in.size().count(name.length());
             errors.inValueOf(name);
-            RequestReader.putOnce(values, name, value(Position.VALUE, 1));
+            RequestReader.putOnce(values, name, value(Position.VALUE, 0));
         }
         errors.inValueOf(null);
         return in.size().end(values);

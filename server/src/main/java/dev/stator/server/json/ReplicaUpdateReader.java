@@ -2,6 +2,7 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,10 @@ final class ReplicaUpdateReader {
                     Action action = action(in);
                     deleteIn = Optional.of(required(action.region(), path + ".delete", violations));
                 }
+                case "Disassociate" ->
+                        throw ApiException.validation(
+                                Messages.INVALID_PARAMETERS
+                                        + "ReplicaUpdates.Disassociate is not supported by this server");
                 default -> in.skip();
             }
         }

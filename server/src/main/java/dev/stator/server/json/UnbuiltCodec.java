@@ -123,7 +123,12 @@ final class UnbuiltCodec {
 
     private static boolean requiresTable(Operation operation) {
         return switch (operation) {
-            case LIST_GLOBAL_TABLES -> false;
+            case LIST_GLOBAL_TABLES,
+                    START_BULK_PUT_ITEMS,
+                    DESCRIBE_BULK_OPERATION,
+                    LIST_BULK_OPERATIONS,
+                    CANCEL_BULK_OPERATION ->
+                    false;
             default -> resourceMember(operation).isEmpty() || isKinesis(operation);
         };
     }

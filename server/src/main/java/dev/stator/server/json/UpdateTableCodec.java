@@ -18,6 +18,7 @@ final class UpdateTableCodec {
     private static final List<String> OTHER_MEMBERS =
             List.of(
                     "MultiRegionConsistency",
+                    "DisassociationProtectionEnabled",
                     "GlobalTableWitnessUpdates",
                     "GlobalTableSettingsReplicationMode",
                     "VectorIndexUpdates");

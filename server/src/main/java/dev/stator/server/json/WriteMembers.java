@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The members that PutItem, UpdateItem and DeleteItem have in common. */
 final class WriteMembers {
-    /** The service spells one of them in a way that it does not take. */
+
     private static final String BAD_RETURN_VALUES =
             "Failed to satisfy constraint: Member must satisfy enum value set: [ALL_OLD,"
-                    + " UPDATED_OLD, ALL_NEW, UPDATE_NEW, NONE]";
+                    + " UPDATED_OLD, ALL_NEW, UPDATED_NEW, NONE]";
 
     private final Violations nested = new Violations();
     private @Nullable String tableName;

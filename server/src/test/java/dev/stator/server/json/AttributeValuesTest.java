@@ -66,7 +66,7 @@ class AttributeValuesTest {
                         "Input collection [\"AA==\",\"/w==\",\"AA==\"]of type BS contains"
                                 + " duplicates."),
                 invalid("{'NS':['2','1','2.0']}", "Input collection contains duplicates."),
-                Arguments.of(deep(32), TOO_DEEP),
+                Arguments.of(deep(33), TOO_DEEP),
                 Arguments.of(deep(400), TOO_DEEP));
     }
 

@@ -29,7 +29,7 @@ class ConstraintsTest {
             at("INVALID", "returnItemCollectionMetrics", enumSet("SIZE, NONE"));
     private static final String BAD_RETURN_VALUES =
             "Failed to satisfy constraint: "
-                    + enumSet("ALL_OLD, UPDATED_OLD, ALL_NEW, UPDATE_NEW, NONE");
+                    + enumSet("ALL_OLD, UPDATED_OLD, ALL_NEW, UPDATED_NEW, NONE");
     private static final String NO_KEY = "Value null at 'key'" + because("Member must not be null");
 
     private static String because(String constraint) {

@@ -178,7 +178,9 @@ public final class RecoveryAdmin {
                     context.host().settlesAtOnce()
                             ? times.presentOrLatest(context.wallMillis())
                             : times.latestMillis();
-            long atMillis = request.atMillis().orElse(untilMillis);
+            long atMillis =
+                    PointInTimeRecovery.meantMillis(
+                            request.atMillis().orElse(untilMillis), times.earliestMillis());
             creation(
                             source,
                             request.target(),

@@ -41,8 +41,9 @@ final class ExportTask extends StartTask {
         Counters counters = records().counters();
         long atMillis =
                 ((TransferSpec.Export) request.spec()).atMillis().orElse(context().wallMillis());
-        Transfer export = recordOf(counters.nextTable(), request.table(), atMillis);
-        Optional<ApiError> refusal = refusal(export);
+        Transfer asked = recordOf(counters.nextTable(), request.table(), atMillis);
+        Transfer export = times.meant(asked, request.table());
+        Optional<ApiError> refusal = refusal(asked, export);
         if (refusal.isPresent()) {
             fail(refusal.get());
             return;
@@ -59,7 +60,7 @@ final class ExportTask extends StartTask {
                         });
     }
 
-    private Optional<ApiError> refusal(Transfer export) {
+    private Optional<ApiError> refusal(Transfer asked, Transfer export) {
         TableRecord source = tables().find(export.table().id()).orElse(null);
         if (source == null || source.status() == TableStatus.DELETING) {
             return Optional.of(
@@ -70,7 +71,7 @@ final class ExportTask extends StartTask {
                         .filter(other -> other.spec().kind() == TransferSpec.Kind.EXPORT)
                         .map(other -> other.table().accountId())
                         .toList();
-        return times.refusal(export, source.table())
+        return times.refusal(asked, export, source.table())
                 .or(() ->
                         JobQuota.EXPORTS.refusal(
                                 unfinished,

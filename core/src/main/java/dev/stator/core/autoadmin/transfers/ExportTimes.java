@@ -34,7 +34,34 @@ final class ExportTimes {
         this.archive = archive;
     }
 
-    Optional<ApiError> refusal(Transfer export, TableDescriptor table) {
+    /**
+     * Returns the export with the moments that its client means by the earliest restorable time.
+     */
+    Transfer meant(Transfer asked, TableDescriptor table) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        if (recovery == null || refusal(asked, asked, table).isEmpty()) {
+            return asked;
+        }
+        long earliest =
+                Math.max(
+                        archive.earliestMillis(recovery),
+                        archive.restorable(table.id())
+                                .map(window ->
+                                        TimeUnit.MICROSECONDS.toMillis(window.earliestMicros()))
+                                .orElse(0L));
+        return asked.reading(
+                ((TransferSpec.Export) asked.spec()).from(millis -> meantFrom(millis, earliest)),
+                PointInTimeRecovery.meantMillis(asked.atMillis(), earliest));
+    }
+
+    /** The earliest moment includes its millisecond, so the changes since begin with the next. */
+    static long meantFrom(long askedMillis, long earliestMillis) {
+        return PointInTimeRecovery.meantMillis(askedMillis, earliestMillis) == earliestMillis
+                ? earliestMillis + 1
+                : askedMillis;
+    }
+
+    Optional<ApiError> refusal(Transfer asked, Transfer export, TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null) {
             return Optional.of(
@@ -47,8 +74,14 @@ final class ExportTimes {
                 ((TransferSpec.Export) export.spec()).increment();
         long firstMillis =
                 increment.map(TransferSpec.Increment::fromMillis).orElse(export.atMillis());
-        return increment
-                .flatMap(given -> ofPeriod(given.fromMillis(), export.atMillis(), table))
+        return ((TransferSpec.Export) asked.spec())
+                .increment()
+                .flatMap(given ->
+                        ofPeriod(
+                                firstMillis,
+                                export.atMillis(),
+                                asked.atMillis() - given.fromMillis(),
+                                table))
                 .or(() -> ofSetting(firstMillis, export.atMillis(), recovery))
                 .or(() ->
                         archive.restorable(table.id()).flatMap(window -> ofWindow(export, window)))
@@ -57,7 +90,8 @@ final class ExportTimes {
                 .or(() -> lackOfWindow(export, table));
     }
 
-    private Optional<String> ofPeriod(long fromMillis, long toMillis, TableDescriptor table) {
+    private Optional<String> ofPeriod(
+            long fromMillis, long toMillis, long askedMillis, TableDescriptor table) {
         long createdMillis = context.pastMillis(table.identity().createdAtMillis());
         long millisMin = context.host().incrementMillisMin();
         if (fromMillis < createdMillis) {
@@ -70,14 +104,14 @@ final class ExportTimes {
                     "Incremental export period to time cannot be greater than the current time : "
                             + time(context.wallMillis()));
         }
-        if (toMillis <= fromMillis || toMillis - fromMillis < millisMin) {
+        if (toMillis <= fromMillis || askedMillis < millisMin) {
             return Optional.of(
                     PERIOD
                             + "less than "
                             + TimeUnit.MILLISECONDS.toMinutes(millisMin)
                             + " minutes");
         }
-        return toMillis - fromMillis > INCREMENT_MILLIS_MAX
+        return askedMillis > INCREMENT_MILLIS_MAX
                 ? Optional.of(PERIOD + "greater than 24 hours")
                 : Optional.empty();
     }

@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.table.TableDescriptor;
@@ -51,12 +52,24 @@ abstract class StartTask extends ClientTask {
                                         < TOKEN_MILLIS)
                 .findFirst()
                 .map(known ->
-                        known.spec().equals(request.spec())
+                        isSame(known.spec(), request.spec())
                                         && known.table().name().equals(table.name())
                                         && known.table().key().equals(table.key())
                                 ? answerOf(known)
                                 : new AdminResponse.Failed(
                                         TransferErrors.conflict(known.spec().kind())));
+    }
+
+    /** An increment that was asked for from the earliest moment begins up to a second later. */
+    private static boolean isSame(TransferSpec known, TransferSpec asked) {
+        if (known instanceof TransferSpec.Export begun
+                && begun.increment().filter(it -> it.fromMillis() % 1_000 != 0).isPresent()
+                && asked instanceof TransferSpec.Export again) {
+            long fromMillis = begun.increment().orElseThrow().fromMillis();
+            return begun.equals(
+                    again.from(millis -> ExportTimes.meantFrom(millis, fromMillis - 1)));
+        }
+        return known.equals(asked);
     }
 
     private static AdminResponse answerOf(Transfer transfer) {

@@ -90,7 +90,11 @@ public enum Operation {
     DESCRIBE_CONTRIBUTOR_INSIGHTS("DescribeContributorInsights"),
     LIST_CONTRIBUTOR_INSIGHTS("ListContributorInsights"),
     UPDATE_CONTRIBUTOR_INSIGHTS("UpdateContributorInsights"),
-    SEARCH_VECTORS("SearchVectors", State.UNBUILT);
+    SEARCH_VECTORS("SearchVectors", State.UNBUILT),
+    START_BULK_PUT_ITEMS("StartBulkPutItems", State.UNBUILT),
+    DESCRIBE_BULK_OPERATION("DescribeBulkOperation", State.UNBUILT),
+    LIST_BULK_OPERATIONS("ListBulkOperations", State.UNBUILT),
+    CANCEL_BULK_OPERATION("CancelBulkOperation", State.UNBUILT);
 
     private enum State {
         BUILT,

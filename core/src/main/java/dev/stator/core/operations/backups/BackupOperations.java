@@ -53,12 +53,14 @@ public final class BackupOperations {
                                                     BackupResponse.Status.DELETED,
                                                     context)));
             case BackupRequest.Listing list -> list(list, context);
-            case BackupRequest.RestoreTable restore ->
-                    askAbout(
-                            restore.backupArn(),
-                            AdminRequest.DescribeBackup::new,
-                            context,
-                            backup -> restore(restore, backup, context));
+            case BackupRequest.RestoreTable restore -> {
+                tableOf(restore.backupArn()).checkRestore(context, restore.overrides());
+                askInAnyRegion(
+                        restore.backupArn(),
+                        AdminRequest.DescribeBackup::new,
+                        context,
+                        backup -> restore(restore, backup, context));
+            }
         }
     }
 
@@ -147,12 +149,20 @@ public final class BackupOperations {
             Function<Backup.Key, AdminRequest> request,
             OperationContext context,
             Consumer<Backup> then) {
-        Backup.Key key = keyOf(arn, context);
+        tableOf(arn).checkAccount(context);
         if (!tableOf(arn).isOfRegion(context)) {
             throw new ApiException(notFound(arn));
         }
+        askInAnyRegion(arn, request, context, then);
+    }
+
+    private static void askInAnyRegion(
+            String arn,
+            Function<Backup.Key, AdminRequest> request,
+            OperationContext context,
+            Consumer<Backup> then) {
         ask(
-                request.apply(key),
+                request.apply(keyOf(arn, context)),
                 context,
                 found -> {
                     if (found.backups().isEmpty()) {

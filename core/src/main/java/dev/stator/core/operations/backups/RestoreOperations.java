@@ -7,6 +7,7 @@ import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.operations.tables.TableDescriptions;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -22,7 +23,9 @@ public final class RestoreOperations {
     private RestoreOperations() {}
 
     public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {
-        String name = ControlPlane.tableName(context, request.source());
+        TableReference table = TableReference.parse(request.source());
+        table.checkRestore(context, request.overrides());
+        String name = ControlPlane.tableName(context, table.name());
         // The service does not repeat an ARN.
         String notFound =
                 request.source().equals(name) ? "Table not found: " + name : "Table not found";

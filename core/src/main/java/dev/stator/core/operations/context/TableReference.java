@@ -1,5 +1,6 @@
 package dev.stator.core.operations.context;
 
+import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableName;
@@ -92,6 +93,15 @@ public record TableReference(String given, String region, String accountId, Stri
     public void checkAccount(OperationContext context) {
         if (isOfOtherAccount(context)) {
             throw new ApiException(new ApiError.AccessDenied("Access is denied"));
+        }
+    }
+
+    /** The same for the source of a restore, which may be of another region. */
+    public void checkRestore(OperationContext context, RestoreOverrides overrides) {
+        checkAccount(context);
+        if (!accountId.isEmpty() && !isOfRegion(context) && overrides.sse().isEmpty()) {
+            throw ApiException.validation(
+                    "Invalid Request: sseSpecificationOverride must be provided for cross-region restores");
         }
     }
 

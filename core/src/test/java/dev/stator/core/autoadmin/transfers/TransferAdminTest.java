@@ -200,7 +200,8 @@ class TransferAdminTest {
                                 source().id(), 0, nowMillis * 1_000, List.of(gap)));
         world.run(500);
 
-        for (long atMillis : List.of(SmallWorld.WALL_MILLIS, nowMillis - 50, nowMillis + 60_000)) {
+        for (long atMillis :
+                List.of(SmallWorld.WALL_MILLIS + 1, nowMillis - 50, nowMillis + 60_000)) {
             assertThat(errorOf(export(Optional.of(atMillis))))
                     .isInstanceOf(ApiError.InvalidExportTime.class);
         }
@@ -258,5 +259,36 @@ class TransferAdminTest {
         world.host(NODE_A).hasBuckets = false;
 
         assertThat(errorOf(export(Optional.empty())).message()).contains("bucketStore");
+    }
+
+    @Test
+    void theSecondOfTheEarliestMomentStandsForIt() {
+        long second = SmallWorld.WALL_MILLIS + 2_000;
+        windows =
+                List.of(
+                        new ArchiveStatus.Window(
+                                source().id(),
+                                second * 1_000 + 300_500,
+                                (second + 900) * 1_000,
+                                List.of()));
+        world.run(910_000);
+        assertThat(only(export(Optional.of(second))).atMillis()).isEqualTo(second + 300);
+        assertThat(errorOf(export(Optional.of(second - 1_000))))
+                .isInstanceOf(ApiError.InvalidExportTime.class);
+
+        TransferSpec spec =
+                new TransferSpec.Export(
+                        PATH,
+                        TransferSpec.Format.ION,
+                        true,
+                        Optional.of(second + 900_000),
+                        Optional.of(
+                                new TransferSpec.Increment(second, TransferSpec.View.NEW_IMAGE)),
+                        TransferSpec.Sse.NONE,
+                        ExportFilter.NONE);
+        var request = new AdminRequest.StartTransfer(source(), "local", Optional.of("token"), spec);
+        Transfer increment = only(world.ask(request));
+        assertThat(increment.fromMicros()).contains(second * 1_000 + 300_999);
+        assertThat(only(world.ask(request)).id()).isEqualTo(increment.id());
     }
 }
