@@ -48,7 +48,8 @@ public record Proxy(String host, int port, String userInfo) {
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         name.toUpperCase(Locale.ROOT)
-                                                + " is not of the form http://[NAME:PASSWORD@]HOST[:PORT]")));
+                                                + " is not of the form http://[NAME:PASSWORD@]HOST[:PORT]"
+                                                + TypedText.hostAdvice(url))));
     }
 
     /** The name in lower case has precedence, as in curl and Python. */

@@ -6,6 +6,7 @@ import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.Folder;
 import dev.stator.server.recover.OfflineArchive;
 import dev.stator.server.recover.Progress;
 import dev.stator.storage.archive.objects.WrongKeyException;
@@ -89,7 +90,7 @@ final class ArchiveChoice {
             throw new ConfigException("the other flags of an archive need --archive");
         }
         Optional<URI> address = Optional.ofNullable(endpoint.getValue());
-        ArchiveLocation location = ArchiveLocation.parse(name, Path::of);
+        ArchiveLocation location = ArchiveLocation.parse(name, Folder.ARCHIVE::parse);
         ArchiveSettings settings =
                 new ArchiveSettings(
                                 Optional.of(location),

@@ -4,6 +4,7 @@ import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.BucketStore;
+import dev.stator.server.config.Folder;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,7 +17,8 @@ final class ArchiveOptions {
             OptionSpec.builder("--archive")
                     .type(ArchiveLocation.class)
                     .converters(
-                            SharedOptions.converter(text -> ArchiveLocation.parse(text, Path::of)))
+                            SharedOptions.converter(
+                                    text -> ArchiveLocation.parse(text, Folder.ARCHIVE::parse)))
                     .paramLabel("PLACE")
                     .description(
                             "Archive every change of every table in this directory, or in s3://BUCKET/PREFIX.")
@@ -39,7 +41,9 @@ final class ArchiveOptions {
     private final OptionSpec bucketStore =
             OptionSpec.builder("--bucket-store")
                     .type(BucketStore.class)
-                    .converters(SharedOptions.converter(text -> BucketStore.parse(text, Path::of)))
+                    .converters(
+                            SharedOptions.converter(
+                                    text -> BucketStore.parse(text, Folder.BUCKETS::parse)))
                     .paramLabel("PLACE")
                     .description(
                             "Find the buckets of exports and imports as folders of this directory, or at this URL of an S3 server.")

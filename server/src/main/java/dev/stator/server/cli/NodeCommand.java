@@ -5,6 +5,7 @@ import dev.stator.core.wire.NodeRoles;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmptyDirectory;
+import dev.stator.server.config.Folder;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
 import dev.stator.server.launch.ServerLauncher;
@@ -51,6 +52,7 @@ final class NodeCommand implements Callable<Integer> {
     private final OptionSpec dataDir =
             OptionSpec.builder("--data-dir")
                     .type(Path.class)
+                    .converters(SharedOptions.converter(Folder.DATA::parse))
                     .paramLabel("DIR")
                     .description("Keep this node's data here instead of where the file says.")
                     .build();

@@ -3,6 +3,7 @@ package dev.stator.server.cli;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.EmbeddedFlags;
+import dev.stator.server.config.Folder;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
@@ -40,6 +41,7 @@ final class StartCommand implements Callable<Integer> {
     private final OptionSpec dataDir =
             OptionSpec.builder("--data-dir")
                     .type(Path.class)
+                    .converters(SharedOptions.converter(Folder.DATA::parse))
                     .paramLabel("DIR")
                     .description(
                             "Keep the data here; made where missing. Default: ./"

@@ -1,5 +1,6 @@
 package dev.stator.server.cli;
 
+import dev.stator.interchange.TypedText;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.ServerLauncher;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code stator} command with its subcommands. */
@@ -64,6 +66,9 @@ final class StatorCommand {
                 new CommandLine(spec)
                         .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                         .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
+                        .registerConverter(
+                                Path.class,
+                                text -> TypedText.path(text, TypeConversionException::new))
                         .setUsageHelpWidth(USAGE_WIDTH)
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)

@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.interchange.TypedText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -46,6 +47,7 @@ public record AlarmSettings(List<URI> webhooks) {
         } catch (URISyntaxException _) {
             // The refusal below names the form.
         }
-        throw new ConfigException("expected URLs such as http://10.0.0.9:9093");
+        throw new ConfigException(
+                "expected URLs such as http://10.0.0.9:9093" + TypedText.hostAdvice(text));
     }
 }

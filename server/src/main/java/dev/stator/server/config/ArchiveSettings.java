@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.interchange.TypedText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -91,7 +92,9 @@ public record ArchiveSettings(
             // The refusal below names the form.
         }
         throw new ConfigException(
-                ConfigException.quotedUrl(text) + " is not a URL such as http://10.0.0.9:9000");
+                ConfigException.quotedUrl(text)
+                        + " is not a URL such as http://10.0.0.9:9000"
+                        + TypedText.hostAdvice(text));
     }
 
     public static int mib(String text) {

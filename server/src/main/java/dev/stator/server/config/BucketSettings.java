@@ -29,7 +29,7 @@ public record BucketSettings(
 
     static BucketSettings read(ConfigSection top, Function<String, Path> toPath) {
         Optional<BucketStore> store =
-                top.parsed("bucketStore", text -> BucketStore.parse(text, toPath));
+                Folder.BUCKETS.read(top, "bucketStore", toPath, BucketStore::parse);
         Map<String, List<String>> accounts = new HashMap<>();
         for (ConfigSection bucket : top.sections("buckets", BUCKETS_MAX)) {
             String name = bucket.requiredParsed("name", BucketSettings::name);

@@ -126,7 +126,7 @@ public final class ConfigFile {
         }
         Optional<String> host = top.parsed("host", text -> new Endpoint(text, 0).host());
         Optional<Integer> port = top.integer("port", 0, Endpoint.PORT_MAX);
-        Optional<Path> dataDir = top.parsed("dataDir", this::path);
+        Optional<Path> dataDir = dataDir(top, flags.dataDir().isEmpty() && !flags.inMemory());
         Optional<Boolean> inMemory = top.bool("inMemory");
         ClientAccess access = access();
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
@@ -191,7 +191,7 @@ public final class ConfigFile {
         }
         List<NodeEntry> nodes = new ArrayList<>();
         for (ConfigSection section : top.sections("nodes", NODES_MAX)) {
-            NodeEntry node = clusterNode(section);
+            NodeEntry node = clusterNode(section, flags.dataDir().isEmpty() ? name : "");
             refuseClash(section, node, nodes);
             nodes.add(node.name().equals(name) ? node.with(flags) : node);
         }
@@ -236,14 +236,19 @@ public final class ConfigFile {
         }
     }
 
-    private NodeEntry clusterNode(ConfigSection section) {
+    /**
+     * @param user the node whose dataDir this process uses
+     */
+    private NodeEntry clusterNode(ConfigSection section, String user) {
+        String name = section.requiredParsed("name", ConfigFile::name);
         NodeEntry node =
                 new NodeEntry(
-                        section.requiredParsed("name", ConfigFile::name),
+                        name,
                         section.requiredParsed("zone", ConfigFile::name),
                         section.requiredParsed("rpc", Endpoint::parse),
                         section.requiredParsed("http", Endpoint::parse),
-                        section.requiredParsed("dataDir", this::path),
+                        dataDir(section, name.equals(user))
+                                .orElseThrow(() -> section.missing("dataDir")),
                         section.parsedWords("roles", NodeFlags::roles).orElse(NodeRoles.ALL),
                         section.parsed("rack", ConfigFile::name).orElse(""));
         section.refuseOtherKeys();
@@ -277,6 +282,14 @@ public final class ConfigFile {
         }
     }
 
+    /** Only the host that uses a directory can tell what it holds, and what its variable is. */
+    private Optional<Path> dataDir(ConfigSection section, boolean isUsed) {
+        return isUsed
+                ? Folder.DATA.read(
+                        section, "dataDir", this::path, (text, toPath) -> toPath.apply(text))
+                : section.verbatim("dataDir", this::path);
+    }
+
     private ThrottlingMode throttling() {
         return top.parsed("throttling", ThrottlingModes::parse).orElse(ThrottlingMode.OFF);
     }
@@ -290,7 +303,7 @@ public final class ConfigFile {
 
     private ArchiveSettings archive(Optional<Integer> sizeMib) {
         return new ArchiveSettings(
-                top.parsed("archive", text -> ArchiveLocation.parse(text, this::path)),
+                Folder.ARCHIVE.read(top, "archive", this::path, ArchiveLocation::parse),
                 top.parsed("archiveEndpoint", ArchiveSettings::endpoint),
                 top.parsed("archiveKeyFile", this::path),
                 top.parsed("archiveSpool", ArchiveSettings::mib),

@@ -1,11 +1,14 @@
 package dev.stator.server.config;
 
+import dev.stator.interchange.TypedText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * what it may hold.
  */
 final class ConfigSection {
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+
+    /** A random secret may have any of these signs, so inside a value only capitals count. */
+    private static final Pattern UNEXPANDED =
+            Pattern.compile(TypedText.PLACEHOLDER + "|.*\\$\\{[A-Z_][A-Z0-9_]+([:?-].*)?}.*");
+
     private final YamlNode.Mapping mapping;
     private final String fileName;
     private final String path;
@@ -26,11 +35,43 @@ final class ConfigSection {
     }
 
     Optional<String> text(String key) {
-        return scalar(key).map(YamlNode.Scalar::text);
+        return parsed(key, text -> text);
     }
 
     /** A text that {@code parse} turns into a value, or refuses by a {@link ConfigException}. */
     <T> Optional<T> parsed(String key, Function<String, T> parse) {
+        return verbatim(key, text -> parse.apply(expanded(text)));
+    }
+
+    /**
+     * Replaces a whole {@code ${NAME}}, and refuses other placeholders. No error quotes a value.
+     */
+    private static String expanded(String text) {
+        if (UNEXPANDED.matcher(text.strip()).matches() && !VARIABLE.matcher(text).matches()) {
+            throw new ConfigException(
+                    "has a placeholder that is not expanded; only a whole value ${NAME} is replaced from the environment");
+        }
+        return fromEnvironment(text);
+    }
+
+    static String fromEnvironment(String text) {
+        Matcher variable = VARIABLE.matcher(text);
+        if (!variable.matches()) {
+            return text;
+        }
+        String value = System.getenv(variable.group(1));
+        if (value == null || value.isEmpty() || value.matches("\\$[{(]\\w+[})]")) {
+            throw new ConfigException(
+                    "the environment variable %s is %s"
+                            .formatted(
+                                    variable.group(1),
+                                    value == null ? "not set" : "empty, or a placeholder itself"));
+        }
+        return value;
+    }
+
+    /** As {@link #parsed}, with the text as it stands in the file. */
+    <T> Optional<T> verbatim(String key, Function<String, T> parse) {
         return scalar(key)
                 .map(scalar -> {
                     try {
@@ -58,7 +99,7 @@ final class ConfigSection {
             throw refuse(key, node, "is empty");
         }
         try {
-            return Optional.of(parse.apply(words));
+            return Optional.of(parse.apply(words.stream().map(ConfigSection::expanded).toList()));
         } catch (ConfigException e) {
             throw refuse(key, node, e.line());
         }
@@ -172,7 +213,7 @@ final class ConfigSection {
         return new ConfigException(place(node) + ": " + pathOf(key) + ": " + problem);
     }
 
-    private ConfigException missing(String key) {
+    ConfigException missing(String key) {
         return new ConfigException(place(mapping) + ": " + pathOf(key) + ": is missing");
     }
 

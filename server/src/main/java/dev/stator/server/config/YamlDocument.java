@@ -4,9 +4,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonToken;
@@ -52,9 +57,27 @@ final class YamlDocument {
         YAMLFactory factory = YAMLFactory.builder().loadSettings(settings).build();
         try (YAMLParser parser =
                 (YAMLParser) factory.createParser(ObjectReadContext.empty(), text)) {
-            return new YamlDocument(parser, fileName).document(listKey);
+            YamlNode.Mapping top = new YamlDocument(parser, fileName).document(listKey);
+            new Parse(settings).parseString(text).forEach(event -> refuseTag(event, fileName));
+            return top;
         } catch (JacksonException e) {
             throw notYaml(e, fileName);
+        }
+    }
+
+    /** The error does not quote the tag, which may be a secret that lacks its quotes. */
+    private static void refuseTag(Event event, String fileName) {
+        Optional<String> tag =
+                switch (event) {
+                    case ScalarEvent scalar -> scalar.getTag();
+                    case CollectionStartEvent start -> start.getTag();
+                    default -> Optional.empty();
+                };
+        if (tag.isPresent()
+                && !tag.get().matches("tag:yaml.org,2002:(str|int|bool|timestamp|map|seq)")) {
+            throw new ConfigException(
+                    "%s:%d: YAML tags (!name) are not supported; write ${NAME} for an environment variable, and quote a value that begins with !"
+                            .formatted(fileName, event.getStartMark().orElseThrow().getLine() + 1));
         }
     }
 
@@ -141,6 +164,9 @@ final class YamlDocument {
                             .map(mark -> fileName + ":" + (mark.getLine() + 1))
                             .orElse(place);
             problem = marked.getProblem();
+            if (problem.endsWith("but got {")) {
+                problem += "; inside { } or [ ], write \"${NAME}\" in quotes";
+            }
         }
         return new ConfigException(place + ": not YAML: " + problem);
     }

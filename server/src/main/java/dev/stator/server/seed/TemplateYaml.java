@@ -116,7 +116,7 @@ final class TemplateYaml {
     }
 
     private static JsonNode tagged(Optional<String> tag, JsonNode argument) {
-        if (tag.isEmpty() || !tag.get().matches("!\\w+")) {
+        if (tag.isEmpty() || !tag.get().matches("!.+")) {
             return argument;
         }
         String name = tag.get().substring(1);

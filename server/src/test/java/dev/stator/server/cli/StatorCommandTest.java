@@ -422,4 +422,18 @@ class StatorCommandTest {
         assertThat(execute()).isEqualTo(2);
         assertThat(err()).contains("Usage: stator");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "start --archive=nas:/x",
+        "start --bucket-store=off",
+        "-dbPath ~/x",
+        "node --data-dir=$HOME/x",
+        "start --seed=${SEED}"
+    })
+    void aFlagWhosePathWasMeantOtherwiseIsRefused(String line) {
+        assertThat(execute(line.split(" ", -1))).isEqualTo(2);
+        assertThat(err()).contains("Invalid value");
+        assertThat(launcher.embedded).isNull();
+    }
 }

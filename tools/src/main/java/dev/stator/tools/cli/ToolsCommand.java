@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.TypedText;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.transfer.TransferException;
@@ -8,6 +9,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The subcommands of {@code stator} that are clients or measure the machine. They are this module's
@@ -77,6 +80,9 @@ public final class ToolsCommand {
                 new CommandLine(spec)
                         .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
                         .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
+                        .registerConverter(
+                                Path.class,
+                                text -> TypedText.path(text, TypeConversionException::new))
                         .setUsageHelpWidth(USAGE_WIDTH)
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)

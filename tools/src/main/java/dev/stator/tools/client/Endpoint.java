@@ -1,6 +1,7 @@
 package dev.stator.tools.client;
 
 import dev.stator.interchange.Proxy;
+import dev.stator.interchange.TypedText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -29,7 +30,10 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
     public Endpoint {
         boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
         if (!http || uri.getHost() == null) {
-            throw new IllegalArgumentException("not of the form http://HOST:PORT: " + uri);
+            throw new IllegalArgumentException(
+                    "not of the form http://HOST:PORT: "
+                            + uri
+                            + TypedText.hostAdvice(uri.toString()));
         }
     }
 

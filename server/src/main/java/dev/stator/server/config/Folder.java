@@ -1,0 +1,108 @@
+package dev.stator.server.config;
+
+import dev.stator.interchange.TypedText;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The settings that name a directory which the server creates. Nearly every text is a valid path,
+ * so one that was meant as something else would put the data on the wrong disk unnoticed.
+ */
+public enum Folder {
+    DATA("", "[^.].*"),
+    ARCHIVE(", or s3://BUCKET/PREFIX", "[0-9a-f-]{36}"),
+    BUCKETS(", a URL such as http://10.0.0.9:9000, or s3:// for Amazon S3", "[^.].*");
+
+    private static final Pattern SWITCH =
+            Pattern.compile(
+                    "(?i)on|off|yes|no|true|false|none|null|nil|undefined|(en|dis)abled?|-");
+
+    /** A first part with a colon, a share of Windows, a scheme without its colon, or a host. */
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "(?i)([^/]*:|\\\\\\\\|(s3|https?)//).*"
+                            + "|(localhost|\\d+(\\.\\d+){3}|[\\w.-]+\\.(com|net|org|io|internal|svc|cluster\\.local))(/.*)?");
+
+    private final String otherForms;
+
+    /** Matches a name in a directory that is in use. An archive has a cluster's UUID. */
+    private final String content;
+
+    Folder(String otherForms, String content) {
+        this.otherForms = otherForms;
+        this.content = content;
+    }
+
+    /** Reads the value of a flag. */
+    public Path parse(String text) {
+        return parse(text, Path::of);
+    }
+
+    /**
+     * Reads a key. A directory in use keeps a name like {@code ${NAME}}, or its data would vanish.
+     */
+    <T> Optional<T> read(
+            ConfigSection section,
+            String key,
+            Function<String, Path> toPath,
+            BiFunction<String, Function<String, Path>, T> place) {
+        return section.verbatim(
+                key,
+                text ->
+                        place.apply(
+                                text.startsWith("$") && isInUse(toPath.apply(text))
+                                        ? text
+                                        : ConfigSection.fromEnvironment(text),
+                                directory -> parse(directory, toPath)));
+    }
+
+    /** Refuses a text that is hardly a directory, unless it is in use as one. */
+    private Path parse(String text, Function<String, Path> toPath) {
+        Path path = toPath.apply(text);
+        String doubt = doubt(text);
+        if (doubt.isEmpty()) {
+            return path;
+        }
+        if (!isInUse(path)) {
+            throw new ConfigException(
+                    "%s %s. Expected a directory such as /mnt/stator or ./NAME%s"
+                            .formatted(ConfigException.quotedUrl(text), doubt, otherForms));
+        }
+        LoggerFactory.getLogger(Folder.class)
+                .warn(
+                        "'{}' is taken for the local folder {}, because that already holds {}. Move it, and correct the setting",
+                        text,
+                        path.toAbsolutePath(),
+                        this == ARCHIVE ? "an archive" : "data");
+        return path;
+    }
+
+    private boolean isInUse(Path path) {
+        String[] names = path.toFile().list((_, name) -> name.matches(content));
+        return names != null && names.length > 0;
+    }
+
+    private static String doubt(String text) {
+        if (TypedText.isUnexpanded(text)) {
+            return "has a placeholder or ~; only a whole value ${NAME} of the file is expanded";
+        }
+        if (SWITCH.matcher(text).matches()) {
+            return "looks like a switch; leave the setting out for its default";
+        }
+        if (text.matches("['\"\\s].*")) {
+            return "begins with a quote or a space";
+        }
+        boolean isOfWindows = File.separatorChar == '\\' && Path.of(text).isAbsolute();
+        boolean isShare =
+                text.startsWith("//") && !Files.exists(Path.of("/", text.split("/+", -1)[1]));
+        return !isOfWindows && (isShare || ADDRESS.matcher(text).matches())
+                ? "looks like an address; a network share must be mounted"
+                : "";
+    }
+}
