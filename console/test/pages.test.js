@@ -234,6 +234,20 @@ test('a missing archive and its lost backups are told', async () => {
   await page.unroute(`${SITE}/`, answer);
 });
 
+test('the tile of availability counts an outage in which no request failed', async () => {
+  const real = await api('StatorAdmin_20261221.DescribeAvailability', {});
+  const json = { ...real, SilentSeconds: 25, MeasuredSeconds: 100 };
+  const answer = (route) =>
+    route.request().headers()['x-amz-target']?.endsWith('DescribeAvailability')
+      ? route.fulfill({ json })
+      : route.continue();
+  await page.route(`${SITE}/`, answer);
+  await visit(page, 'availability');
+  await see(page, /^75 %$/);
+  await see(page, 'outage 25 s');
+  await page.unroute(`${SITE}/`, answer);
+});
+
 test('the policy stops inline scripts, and another origin can call only the API', async () => {
   const ran = await page.evaluate(() => {
     document.head.append(Object.assign(document.createElement('script'), { text: 'window.ran = true' }));

@@ -60,7 +60,7 @@ interface Alarm {
   Name: string;
   Severity: 'CRITICAL' | 'WARNING';
   Subject: string;
-  Node: string;
+  Nodes: string[];
   Since: number;
   Until?: number;
   Message: string;

@@ -65,6 +65,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="StatorAlarm", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorDown", instance="bad"}', value: 1}
+          - {labels: '{alertname="StatorDown"}', value: 1}
           - {labels: '{alertname="StatorOverloaded", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorArchiveGap", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorBackupsLost", instance="bad"}', value: 1}
@@ -86,3 +87,21 @@ tests:
           - {labels: '{alertname="StatorClockOff", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPlainConnections", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPeersRefused", instance="bad"}', value: 1}
+  # Node c is dead for 10 minutes, and then runs but is cut off. Each is one warning.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="stator", instance="a"}', values: 1x20}
+      - {series: 'up{job="stator", instance="b"}', values: 1x20}
+      - {series: 'up{job="stator", instance="c"}', values: 0x10 1x10}
+      - {series: 'stator_alarm{job="stator", instance="a", alarm="NodeUnheard", severity="warning", subject="c"}', values: 1x20}
+      - {series: 'stator_alarm{job="stator", instance="b", alarm="NodeUnheard", severity="warning", subject="c"}', values: 1x20}
+      - {series: 'stator_replica_lag_entries{job="stator", instance="a", member="c"}', values: 5000x20}
+    promql_expr_test:
+      - eval_time: 9m
+        expr: count by (alertname, severity) (ALERTS)
+        exp_samples:
+          - {labels: '{alertname="StatorDown", severity="warning"}', value: 1}
+      - eval_time: 19m
+        expr: count by (alertname, severity) (ALERTS)
+        exp_samples:
+          - {labels: '{alertname="StatorAlarm", severity="warning"}', value: 1}

@@ -5,7 +5,14 @@ groups:
   - name: stator-alarms
     rules:
       - alert: StatorAlarm
-        expr: stator_alarm == 1
+        # A node that is not heard is one alert, and none where StatorDown tells of it.
+        expr: |
+          stator_alarm{alarm!="NodeUnheard"} == 1
+          or (
+            max by (job, alarm, severity, subject, page) (stator_alarm{alarm="NodeUnheard"})
+            unless on (job)
+              count by (job) (up == 0) >= count by (job) (max by (job, subject) (stator_alarm{alarm="NodeUnheard"}))
+          )
         annotations:
           summary: '{{ $labels.alarm }} {{ $labels.subject }}'
           page: '{{ $labels.page }}'
@@ -16,10 +23,17 @@ groups:
       - alert: StatorDown
         expr: up{job="stator"} == 0
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: Prometheus cannot reach the node.
           page: docs/operate/failures.md#a-node-is-down
+      - alert: StatorDown
+        expr: avg by (job) (up{job="stator"}) <= 0.5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus cannot reach a majority of the nodes.
+          page: docs/operate/health.md#without-a-quorum
       - alert: StatorOverloaded
         expr: rate(stator_overload_refusals_total[2m]) > 0
         for: 5m
@@ -41,7 +55,9 @@ groups:
           summary: Backups or restorable moments are lost.
           page: docs/operate/lost-backups.md
       - alert: StatorReplicaLags
-        expr: stator_replica_lag_entries > 1000
+        expr: |
+          stator_replica_lag_entries > 1000
+          unless on (job, member) label_replace(stator_alarm{alarm="NodeUnheard"}, "member", "$1", "subject", "(.*)")
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -17,7 +17,7 @@ export const ALARM_COLUMNS = [
       html`<strong>${alarm.Name}</strong> ${alarm.Subject && html`<bdi class="chip">${visible(alarm.Subject)}</bdi>`}
         <div>${visible(alarm.Message, 1000)}</div><code class="muted">${alarm.Page}</code>`,
   },
-  { title: 'Raised by', cell: (alarm) => alarm.Node },
+  { title: 'Raised by', cell: (alarm) => alarm.Nodes.join(', ') },
   { title: 'Since', cell: (alarm) => time(alarm.Since) },
 ];
 

@@ -91,7 +91,7 @@ export default function AvailabilityPage() {
     'Availability',
     subject
       ? `${visible(subject.Name)}, ${SUBJECT_TITLES[Measure][1].toLowerCase()} ${visible(subject.Account)}`
-      : 'The part of requests that succeed.',
+      : 'The part of the requests that succeed, or of the time without an outage if that is lower.',
     [
       subject && button('Show all', () => setSubject(undefined)),
       choice('Measured by', Measure, (chosen) => (setMeasure(chosen), setSubject(undefined)), MEASURES),
@@ -102,7 +102,7 @@ export default function AvailabilityPage() {
     gaps(answer),
     html`<div class="figures">
       ${trafficFigures(answer)}
-      ${figure('Without an answer', duration(answer.SilentSeconds), 'from any router', answer.SilentSeconds > 0 ? 'warn' : 'plain')}
+      ${figure('Outage', duration(answer.SilentSeconds), 'No router ready, or no leader', answer.SilentSeconds > 0 ? 'warn' : 'plain')}
     </div>`,
     trafficPlots(answer),
     card(

@@ -39,12 +39,35 @@ function nodesFigure(nodes) {
   );
 }
 
-/** @param {Availability} answer */
-export function trafficFigures(answer) {
-  const { requests, failed, availability } = together(answer);
-  const tone = availability !== undefined && availability < answer.Objective ? 'bad' : 'plain';
+/**
+ * Shows the lower of two parts: of the requests that succeeded, and of the time without an outage.
+ * @param {Availability} answer @param {Alarm[]} alarms
+ */
+function availabilityFigure(answer, alarms) {
+  const { SilentSeconds, MeasuredSeconds, Objective } = answer;
+  const ofRequests = together(answer).availability;
+  const part =
+    SilentSeconds > 0 ? Math.min(ofRequests ?? 1, Math.max(0, 1 - SilentSeconds / MeasuredSeconds)) : ofRequests;
+  const canariesFail = alarms.some(({ Name }) => Name === 'CanaryFails' || Name === 'CanaryBurnsFast');
+  const notes = [
+    `Objective ${percent(Objective)}`,
+    SilentSeconds > 0 && `outage ${duration(SilentSeconds)}`,
+    canariesFail && 'canaries fail',
+  ];
+  const tone = canariesFail || (part ?? 1) < Objective ? 'bad' : 'plain';
+  return figure(
+    'Availability',
+    percent(canariesFail && part === 1 ? undefined : part),
+    notes.filter(Boolean).join(', '),
+    tone,
+  );
+}
+
+/** @param {Availability} answer @param {Alarm[]} alarms */
+export function trafficFigures(answer, alarms = []) {
+  const { requests, failed } = together(answer);
   return [
-    figure('Availability', percent(availability), `Objective ${percent(answer.Objective)}`, tone),
+    availabilityFigure(answer, alarms),
     figure('Requests', count(requests), `${count(failed)} failed`),
     figure('Reads, p99', millis(answer.Reads.P99Millis), `Median ${millis(answer.Reads.P50Millis)}`),
     figure('Writes, p99', millis(answer.Writes.P99Millis), `Median ${millis(answer.Writes.P50Millis)}`),
@@ -68,11 +91,11 @@ export default function Overview() {
     <div class="figures">
       ${error ? figure('Health', 'Unknown', 'The last call has failed', 'bad') : health(nodes.value, alarms.value?.Alarms)}
       ${nodes.value && !error ? nodesFigure(nodes.value.Nodes) : figure('Nodes', error ? '–' : '…')}
-      ${traffic.value && trafficFigures(traffic.value)}
+      ${traffic.value && (traffic.error ? figure('Availability', 'Unknown', 'The last call has failed', 'bad') : trafficFigures(traffic.value, firing))}
     </div>
     ${archive.value && archiveWarnings(archive.value)}
     ${firing.length > 0 && card('Alarms', listing({ columns: ALARM_COLUMNS, rows: firing, whenEmpty: '' }))}
-    ${silentSeconds >= 1 && notice(html`No router answered for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
+    ${silentSeconds >= 1 && notice(html`Requests could not be served for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
     ${traffic.error === undefined ? shown(traffic, plots) : traffic.value && [outOfDate(), plots(traffic.value)]}
   `;
 }

@@ -79,7 +79,7 @@ class MonitoringFilesTest {
                 Installed.run(FILES, List.of(PROMTOOL, "test", "rules", "rules-test.yaml"));
         assertThat(test.exitCode()).as(test.output()).isZero();
         assertThat(found("alertname=\"(\\w+)", Files.readString(FILES.resolve("rules-test.yaml"))))
-                .isEqualTo(found("- alert: (\\w+)", rules()));
+                .startsWith(found("- alert: (\\w+)", rules()).toArray(String[]::new));
 
         StringBuilder queries = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
         for (Json target : dashboardTargets()) {

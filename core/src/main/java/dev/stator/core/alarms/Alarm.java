@@ -28,6 +28,18 @@ public record Alarm(
         return "docs/operate/alarms.md#" + name.toLowerCase(Locale.ROOT);
     }
 
+    /** Returns whether the same alarm of another node has another cause. */
+    public boolean isOfItsNode() {
+        return subject.isEmpty()
+                ? !name.equals(AlarmKind.BACKUPS_LOST.title())
+                : subject.startsWith("certificate ");
+    }
+
+    public boolean overlaps(Alarm other) {
+        return (fires() || other.sinceMillis <= untilMillis)
+                && (other.fires() || sinceMillis <= other.untilMillis);
+    }
+
     Alarm endedAt(long millis) {
         return new Alarm(name, severity, subject, message, sinceMillis, millis);
     }

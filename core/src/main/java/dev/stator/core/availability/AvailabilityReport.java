@@ -2,9 +2,11 @@ package dev.stator.core.availability;
 
 import dev.stator.model.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -45,7 +47,20 @@ public final class AvailabilityReport {
 
         /** Returns when the node cannot have served. */
         private Times idle() {
-            return times(cause -> cause != Silence.Cause.UNMEASURED);
+            return times(cause -> cause.isOutage() || cause == Silence.Cause.ABSENT);
+        }
+
+        private Shares shares() {
+            Shares shares = new Shares();
+
+            silences.stream()
+                    .sorted(Comparator.comparingInt(Silence::millionths))
+                    .forEach(each ->
+                            shares.set(
+                                    each.fromMillis(),
+                                    each.toMillis(),
+                                    (double) each.millionths() / Silence.WHOLE));
+            return shares;
         }
     }
 
@@ -59,6 +74,7 @@ public final class AvailabilityReport {
     /** What each answering node has said about those that it does not hear. */
     private final List<Map<String, Long>> witnesses = new ArrayList<>();
 
+    private final Map<String, List<Shares>> zones = new TreeMap<>();
     private long cutBeforeSecond;
 
     public AvailabilityReport(HistoryQuery query, long nowMillis) {
@@ -108,12 +124,20 @@ public final class AvailabilityReport {
         nodes.add(new Node(name, isRouter, answer, new Counts(), withinQuery(silence), false));
     }
 
+    /** The node that was added last stores replicas in this zone. */
+    public void storesIn(String zone) {
+        Shares shares = nodes.getLast().shares();
+        if (nodes.getLast().answer() != Answer.ANSWERED) {
+            shares.set(0, asked.toMillis(), 1);
+        }
+        zones.computeIfAbsent(zone, _ -> new ArrayList<>()).add(shares);
+    }
+
     private List<Silence> withinQuery(Stream<Silence> silences) {
         return silences.map(each ->
-                        new Silence(
+                        each.between(
                                 Math.max(each.fromMillis(), asked.fromMillis()),
-                                Math.min(each.toMillis(), asked.toMillis()),
-                                each.cause()))
+                                Math.min(each.toMillis(), asked.toMillis())))
                 .filter(each -> each.fromMillis() < each.toMillis())
                 .toList();
     }
@@ -162,11 +186,21 @@ public final class AvailabilityReport {
                 .reduce(partlySilent(), Times::and);
     }
 
+    /** Returns what counts against the objective: silence, and partitions without a leader. */
+    public Shares outage() {
+        Shares outage = Shares.ofZones(zones.values());
+        outage.set(asked.toMillis(), Long.MAX_VALUE, 0);
+        silent().ranges().forEach(range -> outage.set(range.fromMillis(), range.toMillis(), 1));
+        return outage;
+    }
+
     /** Returns how much of the asked time at least one of the answering nodes has a record of. */
     public long measuredMillis() {
         Times unmeasured =
                 answering()
-                        .map(node -> node.times(cause -> !cause.isOutage()))
+                        .map(node ->
+                                node.times(cause ->
+                                        !cause.isOutage() && cause != Silence.Cause.LEADERLESS))
                         .reduce(Times::and)
                         .orElse(new Times(List.of(asked)));
         return Math.max(0, asked.toMillis() - asked.fromMillis() - unmeasured.millis());

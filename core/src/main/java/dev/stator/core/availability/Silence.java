@@ -5,8 +5,14 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import java.util.List;
 
-/** A time in which a node gave no answers, or did not measure. */
-public record Silence(long fromMillis, long toMillis, Cause cause) {
+/**
+ * A time in which a node gave no answers, or did not measure.
+ *
+ * @param millionths the share of the node's partitions that it concerns
+ */
+public record Silence(long fromMillis, long toMillis, Cause cause, int millionths) {
+    public static final int WHOLE = 1_000_000;
+
     /** The numbers in files and messages. The list only grows at its end. */
     private static final List<Cause> CAUSES =
             List.of(
@@ -15,7 +21,9 @@ public record Silence(long fromMillis, long toMillis, Cause cause) {
                     Cause.FROZEN,
                     Cause.UNHEARD,
                     Cause.UNMEASURED,
-                    Cause.ABSENT);
+                    Cause.ABSENT,
+                    Cause.NOT_READY,
+                    Cause.LEADERLESS);
 
     public enum Cause {
         /** The process was stopped in good order. */
@@ -29,18 +37,38 @@ public record Silence(long fromMillis, long toMillis, Cause cause) {
         /** A version that keeps no history may have served clients. */
         UNMEASURED,
         /** The node did not exist yet, or has lost its history. */
-        ABSENT;
+        ABSENT,
+        /** The control plane did not answer the node, or none of its partitions had a leader. */
+        NOT_READY,
+        /** Some of the node's partitions had no leader. Only this cause has a share. */
+        LEADERLESS;
 
         /** Returns whether it is known that the node existed and gave no answers. */
         public boolean isOutage() {
-            return this != UNMEASURED && this != ABSENT;
+            return this != UNMEASURED && this != ABSENT && this != LEADERLESS;
         }
+    }
+
+    public Silence(long fromMillis, long toMillis, Cause cause) {
+        this(fromMillis, toMillis, cause, WHOLE);
+    }
+
+    public Silence between(long otherFromMillis, long otherToMillis) {
+        return new Silence(otherFromMillis, otherToMillis, cause, millionths);
+    }
+
+    /** Returns what all records of one silence share: it is recorded again while it lasts. */
+    public Silence beginning() {
+        return between(fromMillis, fromMillis);
     }
 
     public void write(BinaryWriter writer) {
         writer.writeVarint(fromMillis);
         writer.writeVarint(toMillis);
         writer.writeByte(CAUSES.indexOf(cause));
+        if (cause == Cause.LEADERLESS) {
+            writer.writeVarint(millionths);
+        }
     }
 
     public static Silence read(BinaryReader reader) {
@@ -50,6 +78,7 @@ public record Silence(long fromMillis, long toMillis, Cause cause) {
         if (cause < 0 || cause >= CAUSES.size()) {
             throw new MalformedEncodingException("unknown cause of a silence: " + cause);
         }
-        return new Silence(fromMillis, toMillis, CAUSES.get(cause));
+        int millionths = CAUSES.get(cause) == Cause.LEADERLESS ? reader.readVarint32() : WHOLE;
+        return new Silence(fromMillis, toMillis, CAUSES.get(cause), millionths);
     }
 }

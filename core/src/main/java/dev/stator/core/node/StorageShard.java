@@ -31,10 +31,13 @@ import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Leases;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
+import dev.stator.replication.ReplicationGroup;
 import java.util.Collection;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One shard of a storage node: many replicas with one owner thread, and the leases between that
@@ -387,6 +390,21 @@ public final class StorageShard {
     public List<ReplicaStatus> status(long now) {
         shard.beginEvent(now);
         return replicas.all().stream().map(ReplicaStatus::of).toList();
+    }
+
+    /**
+     * Sums up 1 for each replica without a leader, and 0 for the others. A new group needs none.
+     */
+    public IntSummaryStatistics leaderless(Predicate<NodeId> isSilent, long now) {
+        IntSummaryStatistics sum = new IntSummaryStatistics();
+        for (HostedReplica replica : replicas.all()) {
+            ReplicationGroup group = replica.group();
+            boolean isLed =
+                    group.hearsLeader(now)
+                            && (group.leads() || !isSilent.test(group.leaderBallot().owner()));
+            sum.accept(isLed || group.lastLsn() == 0 ? 0 : 1);
+        }
+        return sum;
     }
 
     /** Returns the status of the group's replica, if the shard has one. */

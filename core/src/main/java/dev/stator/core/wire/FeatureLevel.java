@@ -134,6 +134,9 @@ public final class FeatureLevel {
     /** Entries and marks tell the archive when they were made, where a clock was wrong. */
     public static final int DATINGS = 10;
 
+    /** The history of availability has the times without a quorum, and without leaders. */
+    public static final int OUTAGES = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

@@ -134,4 +134,47 @@ class AvailabilityReportTest {
                         "0161000001010018ac0200020001010131017400"
                                 + "18ac0200020001e807d00f0201016205");
     }
+
+    private void store(String zone, Silence... silences) {
+        report.add(true, node(zone + report.nodes().size(), silences).encode());
+        report.storesIn(zone);
+    }
+
+    private static Silence leaderless(long fromSecond, long toSecond, int percent) {
+        return new Silence(
+                fromSecond * 1_000, toSecond * 1_000, Silence.Cause.LEADERLESS, percent * 10_000);
+    }
+
+    @Test
+    void aLostQuorumCountsInFullAndLostLeadersByTheirShare() {
+        store("a", leaderless(100, 110, 30), silence(200, 250, Silence.Cause.NOT_READY));
+        store("b", leaderless(100, 120, 40), silence(200, 250, DIED));
+        store("c", silence(100, 300, DIED), leaderless(300, 400, 90));
+
+        assertThat(report.silent().ranges()).containsExactly(seconds(200, 250));
+        assertThat(report.outage().millisWithin(0, Long.MAX_VALUE)).isEqualTo(53_000);
+        assertThat(report.outage().millisWithin(105_000, 201_000)).isEqualTo(2_500);
+        assertThat(report.measuredMillis()).isEqualTo(800_000);
+    }
+
+    @Test
+    void nodesThatShareNoPartitionWithTheDeadOnesHideNoOutage() {
+        store("a", silence(100, 200, DIED));
+        store("a");
+        store("b");
+        store("c", leaderless(100, 200, 50));
+        store("c");
+        report.addMissing("dead", true, Answer.NO_ANSWER);
+        report.storesIn("b");
+
+        assertThat(report.outage().millisWithin(0, Long.MAX_VALUE)).isEqualTo(25_000);
+    }
+
+    @Test
+    void theCausesOfLevel10AreEncodedAsTheyEverWere() {
+        NodeHistory history =
+                node("a", silence(1, 2, Silence.Cause.NOT_READY), leaderless(1, 2, 1));
+        assertThat(HexFormat.of().formatHex(history.encode().unsafeArray()))
+                .isEqualTo("01610000000002e807d00f06e807d00f07904e00");
+    }
 }

@@ -2,9 +2,12 @@ package dev.stator.server.availability;
 
 import dev.stator.core.alarms.Alarm;
 import dev.stator.core.alarms.AlarmBook;
+import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.BurnRates;
 import dev.stator.core.alarms.Condition;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +22,23 @@ public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
     private static final long LOOK_EVERY_MILLIS = 1_000;
 
+    /** Counts wait for so many looks, since requests fail before their node counts as unheard. */
+    private static final int HELD_LOOKS = 3;
+
+    /** The requests that were under way to a lost node have ended within this time. */
+    private static final long FAILOVER_SECONDS = 5;
+
+    /** Nodes that are lost more often than this count for the burn rates. */
+    private static final long FAILOVERS_APART_SECONDS = 60;
+
     private final Measures measures;
     private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
     private final BurnRates burnRates = new BurnRates();
     private final AlarmBook book = new AlarmBook();
     private final Thread thread = Thread.ofVirtual().name("alarms").unstarted(this::run);
+    private final Deque<Sample> held = new ArrayDeque<>();
+    private long unheardBefore = Long.MAX_VALUE;
+    private long failoverSecond;
     private volatile List<Alarm> all = List.of();
 
     Alarms(Measures measures) {
@@ -58,12 +73,8 @@ public final class Alarms {
         }
     }
 
-    private void look(long nowMillis) {
-        long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
-        for (var ofKind : measures.takeForAlarms().kinds().values()) {
-            ofKind.forEach((subject, counts) -> burnRates.add(subject, counts, second));
-        }
-        List<Condition> conditions = new ArrayList<>(burnRates.conditions(second));
+    void look(long nowMillis) {
+        List<Condition> conditions = new ArrayList<>();
         for (Supplier<List<Condition>> source : sources) {
             try {
                 conditions.addAll(source.get());
@@ -71,11 +82,41 @@ public final class Alarms {
                 LOG.error("a source of alarms failed", bug);
             }
         }
+        if (count(conditions, AlarmKind.NO_QUORUM) > 0) {
+            conditions.removeIf(each ->
+                    each.kind() == AlarmKind.NO_LEADER || each.kind() == AlarmKind.CANARY_FAILS);
+        }
+        conditions.addAll(
+                burning(
+                        count(conditions, AlarmKind.NODE_UNHEARD),
+                        TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
         if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
             List<Alarm> announced = book.update(conditions, nowMillis);
             all = book.all();
             announced.forEach(Alarms::log);
         }
+    }
+
+    private static long count(List<Condition> conditions, AlarmKind kind) {
+        return conditions.stream().filter(each -> each.kind() == kind).count();
+    }
+
+    /** Leaves out the seconds around the loss of a node, which has an alarm of its own. */
+    private List<Condition> burning(long unheard, long second) {
+        if (unheard > unheardBefore
+                && Math.abs(second - failoverSecond) > FAILOVERS_APART_SECONDS) {
+            failoverSecond = second;
+        }
+        unheardBefore = unheard;
+        held.add(measures.takeForAlarms());
+        if (Math.abs(second - failoverSecond) <= FAILOVER_SECONDS) {
+            held.clear();
+        } else if (held.size() > HELD_LOOKS) {
+            for (var ofKind : held.remove().kinds().values()) {
+                ofKind.forEach((subject, counts) -> burnRates.add(subject, counts, second));
+            }
+        }
+        return burnRates.conditions(second);
     }
 
     private static void log(Alarm alarm) {

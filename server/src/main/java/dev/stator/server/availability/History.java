@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,9 @@ final class History {
     /** A shorter freeze is recorded, and raises no alarm. */
     private static final long GRAVE_FREEZE_MILLIS = 5_000;
 
+    /** A silence that lasts is written again after this part of its length. */
+    private static final int REWRITE_PART = 50;
+
     private static final int DAY_SECONDS = 86_400;
 
     /**
@@ -55,6 +59,11 @@ final class History {
     private final Map<Subject.Kind, CountSeries> series = new EnumMap<>(Subject.Kind.class);
     private final RecordFiles silences;
     private Optional<Silence> lastFault = Optional.empty();
+
+    /** The latest silence, while the files have only a shorter form of it. */
+    private Optional<Silence> unwritten = Optional.empty();
+
+    private Silence written = new Silence(0, 0, Silence.Cause.ABSENT);
     private boolean hasPulseFile;
     private Optional<IOException> pulseFailure = Optional.empty();
 
@@ -145,11 +154,20 @@ final class History {
                 || (silence.cause() == Silence.Cause.FROZEN && millis >= GRAVE_FREEZE_MILLIS)) {
             lastFault = Optional.of(silence);
         }
-        if (millis > 0) {
-            BinaryWriter content = new BinaryWriter();
-            silence.write(content);
-            silences.append(secondOf(silence.toMillis()), content.toByteArray());
+        if (silence.beginning().equals(written.beginning())) {
+            unwritten = Optional.of(silence);
+        } else if (millis > 0) {
+            unwritten.ifPresent(this::write);
+            write(silence);
         }
+    }
+
+    private void write(Silence silence) {
+        BinaryWriter content = new BinaryWriter();
+        silence.write(content);
+        silences.append(secondOf(silence.toMillis()), content.toByteArray());
+        written = silence;
+        unwritten = Optional.empty();
     }
 
     private CountSeries series(Subject.Kind kind) {
@@ -169,12 +187,16 @@ final class History {
             sample.kinds().forEach((kind, counts) -> series(kind).add(sample.second(), counts));
         }
         batch.silences().forEach(this::record);
+        if ((nowMillis - written.toMillis()) * REWRITE_PART > nowMillis - written.fromMillis()) {
+            unwritten.ifPresent(this::write);
+        }
         series.values().forEach(each -> each.tick(secondOf(nowMillis)));
         files().forEach(RecordFiles::retry);
         beat(measures.servedUntilMillis(nowMillis), false);
     }
 
     void stop(long nowMillis) {
+        unwritten.ifPresent(this::write);
         series.values().forEach(CountSeries::flush);
         beat(nowMillis, true);
     }
@@ -216,18 +238,23 @@ final class History {
     }
 
     private RecordFiles.Missed readSilences(HistoryQuery query, NodeHistory answer) {
-        List<Silence> found = new ArrayList<>();
+        Map<Silence, Silence> longest = new LinkedHashMap<>();
+        unwritten.ifPresent(silence -> longest.put(silence.beginning(), silence));
         RecordFiles.Missed missed =
                 silences.read(
                         query.fromSecond(),
                         Long.MAX_VALUE,
-                        () -> found.size() <= SILENCES_MAX,
+                        () -> longest.size() <= SILENCES_MAX,
                         (_, content) -> {
                             Silence silence = Silence.read(content);
                             if (secondOf(silence.fromMillis()) < query.toSecond()) {
-                                found.add(silence);
+                                longest.merge(
+                                        silence.beginning(),
+                                        silence,
+                                        (a, b) -> a.toMillis() < b.toMillis() ? b : a);
                             }
                         });
+        List<Silence> found = new ArrayList<>(longest.values());
         found.sort(Comparator.comparingLong(Silence::fromMillis));
         int first = Math.max(0, found.size() - SILENCES_MAX);
         if (first > 0) {

@@ -43,7 +43,7 @@ public final class Measures {
     private long applicationsDay;
     private final Map<LoopCounts, Long> tickMillis = new HashMap<>();
 
-    /** Counts requests of a canary or an application, which each took the given time. */
+    /** Counts requests of an application, which each took the given time. */
     public void report(Subject subject, Access access, long requests, long failed, long nanosEach) {
         if (failed < 0 || failed > requests) {
             throw new IllegalArgumentException(failed + " failed of " + requests + " requests");
@@ -74,7 +74,7 @@ public final class Measures {
                 : Subject.application(subject.account(), subject.kind().others().name());
     }
 
-    synchronized void add(Subject subject, Counts counts, long nowMillis) {
+    public synchronized void add(Subject subject, Counts counts, long nowMillis) {
         forAlarms.add(subject, counts);
         record(subject, counts, nowMillis);
     }
@@ -88,7 +88,8 @@ public final class Measures {
         }
     }
 
-    private void record(Subject subject, Counts counts, long nowMillis) {
+    /** Takes counts that raise no alarm. */
+    public synchronized void record(Subject subject, Counts counts, long nowMillis) {
         long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
         List<Sample> samples = forHistory.samples();
         if (samples.isEmpty()) {
@@ -101,13 +102,15 @@ public final class Measures {
         totals.computeIfAbsent(subject.kind(), _ -> new Counts()).add(counts);
     }
 
-    synchronized void add(Silence silence) {
+    /** Takes a silence, or the longer form of one that lasts. */
+    public synchronized void add(Silence silence) {
         List<Silence> silences = forHistory.silences();
+        silences.removeIf(known -> known.beginning().equals(silence.beginning()));
         if (silences.size() < WAITING_SILENCES_MAX) {
             silences.add(silence);
         } else {
             long fromMillis = silences.removeLast().fromMillis();
-            silences.add(new Silence(fromMillis, silence.toMillis(), silence.cause()));
+            silences.add(silence.between(fromMillis, silence.toMillis()));
         }
     }
 

@@ -159,7 +159,9 @@ public final class Canaries implements AutoCloseable {
                                         name,
                                         "node '%s' has withdrawn: %s".formatted(name, reason))));
         for (Target target : role.targets()) {
-            target.failure().ifPresent(problem -> conditions.add(failing(target, problem)));
+            target.failure()
+                    .filter(_ -> target.isHeard())
+                    .ifPresent(problem -> conditions.add(failing(target, problem)));
         }
         return conditions;
     }

@@ -1,5 +1,6 @@
 package dev.stator.server.canary;
 
+import dev.stator.core.availability.Counts;
 import dev.stator.core.availability.Subject;
 import dev.stator.core.canary.CanaryRole.Target;
 import dev.stator.core.canary.Probe;
@@ -197,12 +198,14 @@ final class ZoneCanary {
                     target.node().name(),
                     outcome.problem());
         }
-        host.measures()
-                .report(
-                        Subject.canary(host.self().zone(), target.node().name()),
-                        outcome.call().writes() ? Access.WRITE : Access.READ,
-                        1,
-                        outcome.passed() ? 0 : 1,
-                        outcome.nanos());
+        Subject subject = Subject.canary(host.self().zone(), target.node().name());
+        Counts counts = new Counts();
+        counts.of(outcome.call().writes() ? Access.WRITE : Access.READ)
+                .add(1, outcome.passed() ? 0 : 1, 0, outcome.nanos());
+        if (role.target(target.node().node()).filter(Target::isHeard).isPresent()) {
+            host.measures().add(subject, counts, System.currentTimeMillis());
+        } else { // A node that is down has an alarm of its own.
+            host.measures().record(subject, counts, System.currentTimeMillis());
+        }
     }
 }

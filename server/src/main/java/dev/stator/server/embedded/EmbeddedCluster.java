@@ -25,6 +25,7 @@ import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.OutageWatch;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.server.monitoring.StoreMetrics;
@@ -80,6 +81,7 @@ public final class EmbeddedCluster implements RunningServer {
     private final EmbeddedNodes nodes;
     private final HealthWatch health;
     private final Watch watch = new Watch(NAME);
+    private final OutageWatch outages = new OutageWatch(watch.measures()::add);
     private final Optional<MetricsEndpoint> metrics;
 
     public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
@@ -161,6 +163,7 @@ public final class EmbeddedCluster implements RunningServer {
                         ? Optional.of(path.resolve(Watch.DIRECTORY))
                         : Optional.empty();
         http.countInto(watch.measures());
+        outages.start(health, _ -> false, false);
         watch.alarms().add(new FaultWatch(health, this::addFaults));
         watch.start(
                 new Watch.Place(directory, 0, false, List::of),
@@ -302,6 +305,7 @@ public final class EmbeddedCluster implements RunningServer {
     @Override
     @SuppressWarnings("NullAway") // A failed start calls this before all fields are set.
     public synchronized void close() {
+        outages.close();
         if (!closing.compareAndSet(false, true)) {
             return;
         }

@@ -4,11 +4,13 @@ import dev.stator.core.alarms.Alarm;
 import dev.stator.core.availability.AvailabilityReport;
 import dev.stator.core.availability.Counts;
 import dev.stator.core.availability.HistoryQuery;
+import dev.stator.core.availability.Shares;
 import dev.stator.core.availability.Silence;
 import dev.stator.core.availability.Subject;
 import dev.stator.core.availability.Tally;
 import dev.stator.core.availability.Times;
 import dev.stator.core.operations.api.AlarmsResponse;
+import dev.stator.core.operations.api.AlarmsResponse.Raised;
 import dev.stator.core.operations.api.AvailabilityResponse;
 import dev.stator.core.operations.api.DescribeAvailabilityRequest;
 import dev.stator.core.operations.api.ListAlarmsRequest;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeAvailability and ListAlarms. Times are seconds since 1970. */
@@ -31,8 +32,6 @@ final class WatchCodec {
     private static final int ENDED_MAX = 1_000;
     private static final int MILLI_DIGITS = 3;
     private static final double MICROS_PER_MILLI = 1e3;
-
-    private record Raised(String node, Alarm alarm) {}
 
     private WatchCodec() {}
 
@@ -102,8 +101,11 @@ final class WatchCodec {
         }
         write(report.total(), out);
         writeSeconds("MeasuredSeconds", report.measuredMillis(), out);
-        writeSeconds("SilentSeconds", silent.millis(), out);
-        writePoints(report, silent, out);
+        Shares outage = report.outage();
+        long outageMillis = outage.millisWithin(0, Long.MAX_VALUE);
+        writeSeconds("SilentSeconds", outageMillis, out);
+        writeSeconds("LeaderlessSeconds", outageMillis - silent.millis(), out);
+        writePoints(report, outage, out);
         out.writeArrayPropertyStart("Subjects");
         for (Map.Entry<Subject, Counts> each : report.worstSubjects(response.subjects())) {
             out.writeStartObject();
@@ -128,7 +130,7 @@ final class WatchCodec {
         out.writeEndArray();
     }
 
-    private static void writePoints(AvailabilityReport report, Times silent, JsonGenerator out) {
+    private static void writePoints(AvailabilityReport report, Shares silent, JsonGenerator out) {
         HistoryQuery query = report.query();
         Times partly = report.partlySilent();
         out.writeArrayPropertyStart("Points");
@@ -207,17 +209,17 @@ final class WatchCodec {
 
     static void write(AlarmsResponse response, JsonGenerator out) {
         out.writeArrayPropertyStart("Alarms");
-        raised(response)
-                .filter(each -> each.alarm.fires())
+        response.raised()
+                .filter(each -> each.alarm().fires())
                 .sorted(
-                        Comparator.comparing((Raised each) -> each.alarm.severity())
-                                .thenComparingLong(each -> each.alarm.sinceMillis()))
+                        Comparator.comparing((Raised each) -> each.alarm().severity())
+                                .thenComparingLong(each -> each.alarm().sinceMillis()))
                 .forEach(each -> write(each, out));
         out.writeEndArray();
         out.writeArrayPropertyStart("Ended");
-        raised(response)
-                .filter(each -> !each.alarm.fires())
-                .sorted(Comparator.comparingLong(each -> -each.alarm.untilMillis()))
+        response.raised()
+                .filter(each -> !each.alarm().fires())
+                .sorted(Comparator.comparingLong(each -> -each.alarm().untilMillis()))
                 .limit(ENDED_MAX)
                 .forEach(each -> write(each, out));
         out.writeEndArray();
@@ -231,18 +233,16 @@ final class WatchCodec {
         out.writeEndArray();
     }
 
-    private static Stream<Raised> raised(AlarmsResponse response) {
-        return response.nodes().stream()
-                .flatMap(node -> node.alarms().stream().map(each -> new Raised(node.name(), each)));
-    }
-
     private static void write(Raised raised, JsonGenerator out) {
-        Alarm alarm = raised.alarm;
+        Alarm alarm = raised.alarm();
         out.writeStartObject();
         out.writeStringProperty("Name", alarm.name());
         out.writeStringProperty("Severity", alarm.severity().name());
         out.writeStringProperty("Subject", alarm.subject());
-        out.writeStringProperty("Node", raised.node);
+        out.writeStringProperty("Node", raised.nodes().getFirst());
+        out.writeArrayPropertyStart("Nodes");
+        raised.nodes().forEach(out::writeString);
+        out.writeEndArray();
         out.writeNumberProperty("Since", TimeUnit.MILLISECONDS.toSeconds(alarm.sinceMillis()));
         if (!alarm.fires()) {
             out.writeNumberProperty("Until", TimeUnit.MILLISECONDS.toSeconds(alarm.untilMillis()));

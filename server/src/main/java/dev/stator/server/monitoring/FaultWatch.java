@@ -37,7 +37,11 @@ public final class FaultWatch implements Supplier<List<Condition>> {
         }
         List<Condition> all = new ArrayList<>(health.conditions());
         for (String node : health.unheard()) {
-            all.add(new Condition(AlarmKind.NODE_UNHEARD, node, "the node is down or cut off"));
+            all.add(
+                    new Condition(
+                            AlarmKind.NODE_UNHEARD,
+                            node,
+                            "the node is down or cut off; stop no other node"));
         }
         all.addAll(ofMetrics);
         return all;

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class HealthWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
     private static final long LOOK_EVERY_MILLIS = 2_000;
+    private static final long PAUSE_MILLIS = 250;
 
     /** In a healthy cluster, only every fifth check asks the control plane. */
     private static final int CALM_LOOKS = 5;
@@ -64,6 +65,7 @@ public final class HealthWatch implements AutoCloseable {
     private final Deque<String> unsent = new ConcurrentLinkedDeque<>();
     private final Thread thread = Thread.ofVirtual().name("health-watch").unstarted(this::run);
     private volatile boolean hasQuorum;
+    private volatile long unansweredMillis = System.currentTimeMillis();
 
     /**
      * @param name the name of this process in messages, such as "node alpha"
@@ -117,11 +119,20 @@ public final class HealthWatch implements AutoCloseable {
         return hasQuorum;
     }
 
+    /** Returns when the last probe that got no answer was sent, or else the start. */
+    long unansweredMillis() {
+        return unansweredMillis;
+    }
+
     private void run() {
         try {
             for (long looks = 0; !thread.isInterrupted(); looks++) {
+                List<String> unheard = unheard();
                 look(looks % CALM_LOOKS == 0);
-                Thread.sleep(LOOK_EVERY_MILLIS);
+                long pauses = hasQuorum ? LOOK_EVERY_MILLIS / PAUSE_MILLIS : 1;
+                do {
+                    Thread.sleep(PAUSE_MILLIS);
+                } while (--pauses > 0 && unheard.equals(unheard()));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -157,11 +168,12 @@ public final class HealthWatch implements AutoCloseable {
 
     private void probe() {
         long askedNanos = System.nanoTime();
+        long askedMillis = System.currentTimeMillis();
         boolean answered = !isUnavailable(ask(PROBE));
         if (thread.isInterrupted()) {
-            hasQuorum = false;
             return;
         }
+        unansweredMillis = answered ? unansweredMillis : askedMillis;
         hasQuorum = answered;
         if (answered) {
             ofControlPlane.held(System.nanoTime()).ifPresent(this::noteRecovery);
@@ -205,10 +217,11 @@ public final class HealthWatch implements AutoCloseable {
 
     private String heard() {
         List<String> unheard = hearing.names(false);
-        return "Nodes heard: %s. Not heard: %s"
-                .formatted(
-                        String.join(", ", hearing.names(true)),
-                        unheard.isEmpty() ? "none" : String.join(", ", unheard));
+        return unheard.isEmpty()
+                ? "It hears all nodes, so they are too slow: check their processors, memory and disks"
+                : "Nodes heard: %s. Not heard: %s"
+                        .formatted(
+                                String.join(", ", hearing.names(true)), String.join(", ", unheard));
     }
 
     private void noteRecovery(String words) {

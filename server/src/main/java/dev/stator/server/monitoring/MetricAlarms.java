@@ -42,10 +42,6 @@ final class MetricAlarms {
                             "replicas whose partitions have no leader"),
                     Rule.ofAny(
                             AlarmKind.REPLICAS_MISSING,
-                            "stator_members_absent",
-                            "absent members of the partitions that the node leads"),
-                    Rule.ofAny(
-                            AlarmKind.REPLICAS_MISSING,
                             "stator_replicas_missing",
                             "replicas that the node should have and has not"),
                     Rule.ofAny(
@@ -97,7 +93,7 @@ final class MetricAlarms {
         MetricAlarms alarms = new MetricAlarms(metrics);
         RULES.forEach(alarms::check);
         alarms.checkIncomplete();
-        alarms.checkLeaderless();
+        alarms.checkAbsent();
         alarms.checkFindings();
         alarms.checkDisks();
         alarms.checkCertificate("stator_rpc_certificate_days_left", "between nodes");
@@ -141,18 +137,16 @@ final class MetricAlarms {
         });
     }
 
-    /**
-     * Only leaders count absent members, and the alarm must not end because a second node fails.
-     */
-    private void checkLeaderless() {
+    /** A node that is not heard has an alarm of its own. */
+    private void checkAbsent() {
         Map<String, Double> unheard = byNode("stator_nodes_unheard");
-        byNode("stator_replicas_leaderless")
+        byNode("stator_members_absent")
                 .forEach((node, count) -> {
-                    if (count > 0 && unheard.getOrDefault(node, 0.0) > 0) {
+                    if (count > 0 && unheard.getOrDefault(node, 0.0) == 0) {
                         add(
                                 AlarmKind.REPLICAS_MISSING,
                                 node,
-                                "replicas without a leader while nodes are not heard: %.0f",
+                                "replicas on other nodes that have not caught up: %.0f",
                                 count);
                     }
                 });

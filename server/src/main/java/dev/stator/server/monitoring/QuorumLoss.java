@@ -42,7 +42,7 @@ final class QuorumLoss {
     void lost(String detail, List<String> unheardNow, long nowNanos) {
         unheard.addAll(unheardNow);
         lostAtNanos = OptionalLong.of(lostAtNanos.orElse(nowNanos));
-        String message = "no quorum: " + detail + RECOVERY_HINT;
+        String message = "no quorum: " + detail + (unheardNow.isEmpty() ? "" : RECOVERY_HINT);
         condition = Optional.of(new Condition(AlarmKind.NO_QUORUM, subject, message));
     }
 

@@ -45,17 +45,21 @@ import dev.stator.storage.store.PartitionStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -271,6 +275,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     public boolean isRunning() {
         return !ended.get();
+    }
+
+    /** Asks each shard how many of its replicas have no leader. */
+    public Stream<CompletableFuture<IntSummaryStatistics>> leaderless(Predicate<NodeId> isSilent) {
+        return shards.stream().map(shard -> shard.leaderless(isSilent));
     }
 
     /** Returns the node's status, or empty if the node has stopped or does not answer in time. */

@@ -43,6 +43,7 @@ import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.OutageWatch;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.server.monitoring.StoreMetrics;
@@ -330,6 +331,10 @@ final class NodeProcess implements RunningServer {
             ClientListener server, NodeFiles files, Genesis genesis, HealthWatch health) {
         server.countInto(watch.measures());
         watch.alarmOnSilences();
+        boolean isRestart = files.runs().incarnation() > 1;
+        parts.push(
+                new OutageWatch(watch.measures()::add)
+                        .start(health, silentNodes::isSilent, isRestart));
         watch.start(
                 new Watch.Place(
                         Optional.of(config.self().dataDir().resolve(Watch.DIRECTORY)),

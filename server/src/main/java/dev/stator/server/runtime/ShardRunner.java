@@ -31,6 +31,7 @@ import dev.stator.core.wire.ScrubReport;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
 import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.Backlog;
@@ -47,6 +48,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -299,6 +302,12 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     public CompletableFuture<List<ReplicaStatus>> status() {
         CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
         loop.execute(() -> told.complete(shard.status(loop.nowNanos())));
+        return told;
+    }
+
+    public CompletableFuture<IntSummaryStatistics> leaderless(Predicate<NodeId> isSilent) {
+        CompletableFuture<IntSummaryStatistics> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(shard.leaderless(isSilent, loop.nowNanos())));
         return told;
     }
 

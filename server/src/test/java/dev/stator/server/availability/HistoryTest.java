@@ -286,4 +286,18 @@ class HistoryTest {
                 .isEqualTo(
                         "a541563125796c7800000010000000006b49d20001010131056d75736963001401000100");
     }
+
+    @Test
+    void anOutageThatLastsIsOneSilenceAndSurvivesAKill() throws IOException {
+        for (int i = 0; i < 2_000; i++) {
+            second++;
+            measures.add(
+                    new Silence(START_SECOND * 1_000, second * 1_000, Silence.Cause.NOT_READY));
+            tick();
+        }
+        assertThat(silences()).containsExactly("0-2000 NOT_READY");
+
+        history = open(false);
+        assertThat(read(300).silent().millis()).isBetween(1_960_000L, 2_000_000L);
+    }
 }

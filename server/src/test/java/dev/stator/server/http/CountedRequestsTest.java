@@ -56,12 +56,13 @@ class CountedRequestsTest {
                         .isEqualTo(503);
             }
         }
-        await().until(() -> !watch.alarms().all().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !watch.alarms().all().isEmpty());
 
         assertThat(watch.alarms().all())
                 .extracting(Alarm::subject)
                 .containsExactly("account 123456789012, writes");
-        await().until(() -> watch.measures().total(Subject.Kind.TABLE).failed() == 5);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> watch.measures().total(Subject.Kind.TABLE).failed() == 5);
         assertThat(watch.measures().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
     }
 
@@ -69,11 +70,12 @@ class CountedRequestsTest {
     void aRequestWhoseClientHasLeftIsNoSuccess() throws IOException {
         try (RawClient client = new RawClient(server)) {
             client.send(RawClient.listTables("one"));
-            await().until(() -> !held.isEmpty());
+            await().atMost(Duration.ofMinutes(1)).until(() -> !held.isEmpty());
             await().pollDelay(Duration.ofMillis(60)).until(() -> true);
             client.reset();
         }
-        await().until(() -> watch.measures().total(Subject.Kind.SERVICE).failed() == 1);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> watch.measures().total(Subject.Kind.SERVICE).failed() == 1);
     }
 
     @ParameterizedTest

@@ -18,7 +18,9 @@ class MetricAlarmsTest {
             textBlock =
                     """
                     replicas_leaderless=2                                | NoLeader
-                    replicas_leaderless=2 nodes_unheard=2                | NoLeader ReplicasMissing
+                    replicas_leaderless=2 nodes_unheard=2                | NoLeader
+                    members_absent=1 nodes_unheard=1                     | ''
+                    members_absent=1 nodes_unheard=0                     | ReplicasMissing
                     members_absent=1 replicas_missing=1                  | ReplicasMissing
                     replicas_incomplete=3 log_replicas=2                 | ReplicasMissing
                     replicas_incomplete=3 log_replicas=3                 | ''

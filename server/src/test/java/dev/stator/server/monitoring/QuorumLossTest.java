@@ -26,4 +26,11 @@ class QuorumLossTest {
         assertThat(loss.condition()).isEmpty();
         assertThat(loss.held(TimeUnit.SECONDS.toNanos(101))).isEmpty();
     }
+
+    @Test
+    void nodesThatAreOnlySlowGetNoAdviceOnLostDisks() {
+        QuorumLoss loss = new QuorumLoss("the control plane");
+        loss.lost("too slow", List.of(), 0);
+        assertThat(loss.condition().orElseThrow().message()).isEqualTo("no quorum: too slow");
+    }
 }

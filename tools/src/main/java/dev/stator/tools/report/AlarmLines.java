@@ -67,10 +67,11 @@ public record AlarmLines(Json answer) {
     /** Returns the name, the subject and the node of an alarm. */
     public static String title(Json alarm) {
         String subject = alarm.member("Subject").text();
+        List<String> nodes = alarm.member("Nodes").list().stream().map(Json::text).toList();
         return "%s%s on node %s"
                 .formatted(
                         alarm.member("Name").text(),
                         subject.isEmpty() ? "" : " (" + subject + ")",
-                        alarm.member("Node").text());
+                        nodes.isEmpty() ? alarm.member("Node").text() : String.join(", ", nodes));
     }
 }

@@ -60,6 +60,11 @@ public final class AvailabilityTable {
         lines.add(
                 "time    %s without an answer from any router, of %s measured"
                         .formatted(duration(silentSeconds), duration(measuredSeconds)));
+        if (answer.member("LeaderlessSeconds").text().matches(".*[1-9].*")) {
+            lines.add(
+                    "        %s of it for partitions without a leader, by their share"
+                            .formatted(duration(number(answer, "LeaderlessSeconds"))));
+        }
         lines.addAll(gaps);
     }
 
@@ -102,7 +107,9 @@ public final class AvailabilityTable {
         List<Json> points =
                 answer.member("Points").list().stream()
                         .filter(point ->
-                                hasRequests(point) || number(point, "PartlySilentSeconds") > 0)
+                                hasRequests(point)
+                                        || number(point, "PartlySilentSeconds") > 0
+                                        || number(point, "SilentSeconds") > 0)
                         .toList();
         if (points.isEmpty()) {
             return;
@@ -166,6 +173,7 @@ public final class AvailabilityTable {
                         case "STOPPED" -> ": it was stopped";
                         case "DIED" -> ": it was killed, or its machine failed";
                         case "FROZEN" -> ": it was frozen";
+                        case "NOT_READY" -> ": it was not ready";
                         case "UNHEARD" -> " so far: the others do not hear it";
                         default -> "";
                     };

@@ -80,12 +80,20 @@ public final class WatchOperations {
         for (NodeAnswer answer : answers) {
             if (answer.response().orElse(null) instanceof AdminResponse.History(var encoded)) {
                 report.add(isRouter(answer), encoded);
+                place(answer, report);
             }
         }
         for (NodeAnswer answer : answers) {
             if (!(answer.response().orElse(null) instanceof AdminResponse.History)) {
                 report.addMissing(answer.node().name(), isRouter(answer), missing(answer));
+                place(answer, report);
             }
+        }
+    }
+
+    private static void place(NodeAnswer answer, AvailabilityReport report) {
+        if (answer.node().has(NodeRole.STORAGE)) {
+            report.storesIn(answer.node().zone());
         }
     }
 

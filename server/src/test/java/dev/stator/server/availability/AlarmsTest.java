@@ -1,0 +1,69 @@
+package dev.stator.server.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.alarms.Alarm;
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.core.alarms.Condition;
+import dev.stator.core.availability.Answer;
+import dev.stator.core.availability.Subject;
+import dev.stator.core.operations.api.AlarmsResponse;
+import dev.stator.model.error.ThrottlingReason.Access;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AlarmsTest {
+    private final Measures measures = new Measures();
+    private final Alarms alarms = new Alarms(measures);
+    private final List<Condition> conditions = new ArrayList<>();
+    private long millis = 1_800_000_000_000L;
+
+    AlarmsTest() {
+        alarms.add(() -> conditions);
+    }
+
+    private void pass(int seconds, int failedEach) {
+        for (int i = 0; i < seconds; i++) {
+            measures.report(Subject.SERVICE, Access.WRITE, 100, failedEach, 1);
+            millis += 1_000;
+            alarms.look(millis);
+        }
+    }
+
+    @Test
+    void aFailoverIsOneWarningAndFailuresThatGoOnAreCritical() {
+        pass(10, 0);
+        pass(2, 30);
+        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "gamma", ""));
+        pass(3, 30);
+        pass(40, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeUnheard");
+
+        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "beta", ""));
+        pass(5, 30);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    @Test
+    void aLostQuorumStandsForItsLostLeaders() {
+        conditions.add(new Condition(AlarmKind.NO_QUORUM, "", ""));
+        conditions.add(new Condition(AlarmKind.NO_LEADER, "", ""));
+        pass(100, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NoQuorum");
+    }
+
+    @Test
+    void theSameAlarmOfSeveralNodesIsOneRowUnlessItIsAboutEachOfThem() {
+        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "c", ""));
+        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", ""));
+        pass(40, 0);
+        var nodes =
+                Stream.of("a", "b")
+                        .map(name -> new AlarmsResponse.Node(name, Answer.ANSWERED, alarms.all()));
+        assertThat(new AlarmsResponse(nodes.toList()).raised())
+                .map(row -> row.alarm().name() + row.nodes())
+                .containsExactly("NodeUnheard[a, b]", "NodeWasSilent[a]", "NodeWasSilent[b]");
+    }
+}
