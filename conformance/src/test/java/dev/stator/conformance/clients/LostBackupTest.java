@@ -108,8 +108,13 @@ class LostBackupTest {
         patiently().until(() -> admin(stator, "alarms").text().contains("BackupsLost"));
 
         for (var object : away.entrySet()) {
-            Files.createDirectories(object.getKey().getParent());
-            Files.write(object.getKey(), object.getValue());
+            // The archivist may delete the folder of a replaced layer between the two calls.
+            patiently()
+                    .ignoreExceptions()
+                    .untilAsserted(() -> {
+                        Files.createDirectories(object.getKey().getParent());
+                        Files.write(object.getKey(), object.getValue());
+                    });
         }
         patiently().until(() -> admin(stator, "scrub", "--now").exitCode() == 0);
         assertThat(status()).isEqualTo("AVAILABLE");
@@ -120,7 +125,11 @@ class LostBackupTest {
         assertThat(admin(stator, "accept-loss", arn).text())
                 .contains("given up: the backup 'yearly'");
         assertThat(status()).isEqualTo("DELETED");
-        assertThat(admin(stator, "accept-loss", "--all").text()).contains("no loss is left");
+        // A check that is still running may find a further loss.
+        patiently()
+                .until(
+                        () -> admin(stator, "accept-loss", "--all").text(),
+                        text -> text.contains("no loss is left"));
         assertThat(admin(stator, "health", "--wait", "60").text()).startsWith("healthy");
         patiently().until(() -> stator.metric(LOST) == 0);
     }
