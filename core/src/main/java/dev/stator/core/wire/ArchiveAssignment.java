@@ -51,13 +51,15 @@ public record ArchiveAssignment(
      *     tells its status, and writes and deletes nothing
      * @param retentionMillis the time by which things expired in the epoch before, or zero. A new
      *     epoch goes on from it
+     * @param doubtedMillis writes before this time may be stamped too early
      */
     public record Claim(
             long epoch,
             long token,
             List<Long> knownTokens,
             boolean isConfirmed,
-            long retentionMillis) {
+            long retentionMillis,
+            long doubtedMillis) {
         public Claim {
             knownTokens = List.copyOf(knownTokens);
         }
@@ -76,7 +78,8 @@ public record ArchiveAssignment(
      * @param retentionMillis how far its window reaches back
      * @param partitions as the table's record has them, which may lag behind a split
      */
-    public record Table(TableId id, long retentionMillis, List<Partition> partitions) {
+    public record Table(
+            TableId id, long createdMillis, long retentionMillis, List<Partition> partitions) {
         public Table {
             partitions = List.copyOf(partitions);
         }

@@ -15,7 +15,8 @@ import java.util.Set;
  * @param isFull whether pins keep the archive above the size that its bound allows
  * @param losses the moments that damage takes from windows, unless the operator has accepted that
  * @param lostPins the causes for the pins that damage keeps from being whole
- * @param retentionMicros the time by which things expire. No jump of the wall clock advances it
+ * @param retentionMicros the time by which things expire, unless the wall clock is below it. No
+ *     jump of the wall clock advances it
  * @param clockGaps the moments that are refused because of wrong clocks
  */
 public record ArchivedMoments(

@@ -29,5 +29,7 @@ public enum Incident {
     /** Every disk is lost, and one object is damaged for the first of two new clusters. */
     DISASTER,
     /** Every disk is lost, and a copy goes on. */
-    DISASTER_BESIDE_COPY
+    DISASTER_BESIDE_COPY,
+    /** All clocks are behind from a start on, often with a wrong place, and a table is created. */
+    RUN_BEHIND
 }

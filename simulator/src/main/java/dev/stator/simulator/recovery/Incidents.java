@@ -86,6 +86,7 @@ final class Incidents {
             case ACCEPTED_LOSS -> acceptedLoss();
             case OUTAGE -> outage();
             case CLOCK_AHEAD -> wrongClock(site.any(CLOCK_ERRORS));
+            case RUN_BEHIND -> runBehind();
             case CLOCK_BEHIND -> wrongClock(site.any(CLOCK_ERRORS).negated());
             case COPY_FIRST -> copy(true).stop();
             case COPY_SECOND -> copy(false).stop();
@@ -344,6 +345,44 @@ final class Incidents {
                         && restores.failureOf(moment)
                                 .filter(why -> why.contains("clock was wrong"))
                                 .isPresent());
+    }
+
+    private void runBehind() {
+        Keeping right = site.archive().keeping();
+        Duration error = site.any(CLOCK_ERRORS);
+        if (error.equals(CLOCK_ERRORS.getFirst()) && random.nextBoolean()) {
+            // Only the archive then has a time above the slow clock's.
+            site.writer.stop();
+            api.pass(error.plusSeconds(30));
+        }
+        List<Long> times = new ArrayList<>(List.of(site.awaitWindows()));
+        site.stop();
+        site.note("all clocks are behind by " + error);
+        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(-error.toMillis()));
+        site.restart(random.nextInt(3) == 0 ? right : right.at(site.newName("place")));
+        site.createTable();
+        for (int i = 0; i < 2; i++) {
+            times.add(api.nowMillis());
+            site.writer.burst(2 * BURST);
+            api.pass(Duration.ofSeconds(random.nextInt(8)));
+        }
+        boolean stops = random.nextInt(3) > 0;
+        if (stops) {
+            site.stop();
+        }
+        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(0));
+        site.note("the clocks are right");
+        if (stops) {
+            site.restart(random.nextInt(3) == 0 ? right.at(site.newName("place")) : right);
+        }
+        claims.checkObjects();
+        site.awaitWindows();
+        for (Table table : site.promises.tables) {
+            times.forEach(millis -> claims.check(new Moment(table, millis)));
+        }
+        if (error.equals(CLOCK_ERRORS.getFirst())) {
+            releaseDoubtedMoments(times.getFirst() - error.plusMinutes(1).toMillis());
+        }
     }
 
     private void retention() {

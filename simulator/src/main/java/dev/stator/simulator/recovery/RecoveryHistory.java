@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * The history of a small cluster over days or weeks, with a few {@link Incident}s. Consecutive
@@ -36,6 +37,12 @@ public final class RecoveryHistory {
     private static final int LATER_ONE_IN = 7;
 
     private static final List<Incident> KINDS = List.of(Incident.values());
+
+    /** The seeds of the first rounds have only these kinds, so that they keep their histories. */
+    private static final List<Incident> FIRST_KINDS =
+            KINDS.subList(0, KINDS.indexOf(Incident.RUN_BEHIND));
+
+    private static final int FIRST_ROUNDS = 10;
     private static final int INCIDENTS = 3;
     private static final int NODES = 3;
     private static final int TABLES = 2;
@@ -62,7 +69,19 @@ public final class RecoveryHistory {
 
     /** Returns one of the seeds that begin with an incident; rounds count from zero. */
     public static long seedOf(Incident first, long round) {
-        return FIRST_SEED + round * KINDS.size() + KINDS.indexOf(first);
+        return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                .filter(seed -> firstOf(seed) == first)
+                .skip(round)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<Incident> kindsOf(long seed) {
+        return (seed - FIRST_SEED) / KINDS.size() < FIRST_ROUNDS ? FIRST_KINDS : KINDS;
+    }
+
+    private static Incident firstOf(long seed) {
+        return kindsOf(seed).get(Math.floorMod(seed - FIRST_SEED, kindsOf(seed).size()));
     }
 
     /** Returns the incidents that have begun. */
@@ -90,11 +109,9 @@ public final class RecoveryHistory {
             }
             Incidents incidents = new Incidents(site);
             while (begun.size() < Math.min(INCIDENTS, incidentsMax)) {
+                List<Incident> kinds = kindsOf(seed);
                 begun.add(
-                        KINDS.get(
-                                begun.isEmpty()
-                                        ? Math.floorMod(seed - FIRST_SEED, KINDS.size())
-                                        : random.nextInt(KINDS.size())));
+                        begun.isEmpty() ? firstOf(seed) : kinds.get(random.nextInt(kinds.size())));
                 incidents = incidents.run(begun.getLast());
             }
         } catch (BrokenPromise e) {

@@ -80,8 +80,8 @@ public final class ArchiveAdmin {
         if (!isArchived(TableId.NONE) && !context.records().epoch().exists()) {
             return context.wallMillis();
         }
-        return TimeUnit.MICROSECONDS.toMillis(
-                status().map(status -> status.moments().retentionMicros()).orElse(0L));
+        long micros = status().map(status -> status.moments().retentionMicros()).orElse(0L);
+        return Math.min(context.wallMillis(), TimeUnit.MICROSECONDS.toMillis(micros));
     }
 
     /** Returns the moments of the table in the present epoch; empty while there is none. */

@@ -12,6 +12,7 @@ import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
@@ -139,6 +140,10 @@ final class ArchiveControl {
     private void judge(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
             leave(status.lastError(), false);
+            return;
+        }
+        if (status.windowOf(TableId.NONE).filter(epoch::hasRepeated).isPresent()) {
+            leave(ArchivedMoments.WRONG_CLOCK, false);
             return;
         }
         if (isOldCopy(status)) {

@@ -34,6 +34,7 @@ final class ArchivedTables {
     private static final Table SYSTEM =
             new Table(
                     TableId.NONE,
+                    0,
                     TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX),
                     List.of(new Partition(GroupId.SYSTEM, KeyRange.ALL)));
 
@@ -128,7 +129,11 @@ final class ArchivedTables {
                         .map(each -> new Partition(new GroupId(each.groupId()), each.range()))
                         .toList();
         all = null;
-        return byId.put(record.id(), new Table(record.id(), retentionMillis, partitions)) == null;
+        long createdMillis = record.table().identity().createdAtMillis();
+        return byId.put(
+                        record.id(),
+                        new Table(record.id(), createdMillis, retentionMillis, partitions))
+                == null;
     }
 
     private boolean isPinned(TableId table) {

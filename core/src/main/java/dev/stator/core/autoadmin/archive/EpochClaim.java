@@ -2,16 +2,20 @@ package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.records.ClockReadings;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -31,6 +35,12 @@ final class EpochClaim {
     /** The record remembers so many earlier epochs. */
     static final int EARLIER_MAX = 64;
 
+    /** A clock that comes back within this time was behind, as within an epoch. */
+    private static final long BEHIND_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    /** A clock that runs steadily is read more often. */
+    private static final long READING_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
+
     private enum Phase {
         UNREAD,
         BUSY,
@@ -43,6 +53,10 @@ final class EpochClaim {
     private final ArchivePort port;
     private Phase phase = Phase.UNREAD;
     private boolean isNoting;
+    private long gapEndMillis;
+
+    /** This tenure's last reading of a wall clock below the highest on record, or zero. */
+    private long behindMillis;
 
     /** The epochs that were left before the feature level allowed to record them. */
     private final List<EarlierEpoch> unrecorded = new ArrayList<>();
@@ -92,7 +106,9 @@ final class EpochClaim {
                             new EarlierEpoch(
                                     before.epoch(),
                                     before.sinceMillis(),
-                                    context.wallMillis(),
+                                    cause.equals(ArchivedMoments.WRONG_CLOCK)
+                                            ? 0
+                                            : leftMillis(before),
                                     isMissing,
                                     before.seen(),
                                     EarlierEpoch.Damage.NONE));
@@ -100,6 +116,55 @@ final class EpochClaim {
                 return before.begunBy(newToken(), context.wallMillis(), cause);
             });
         }
+    }
+
+    /** An epoch gives no moments if its clock was below those before it and after it. */
+    private long leftMillis(EpochRecord left) {
+        long nowMillis = context.wallMillis();
+        long end = Math.max(left.sinceMillis(), left.seen().untilMillis()) + READING_MILLIS_MAX;
+        var before = left.earlier().stream().mapToLong(EarlierEpoch::steadyMillis);
+        return before.anyMatch(millis -> end < millis && millis <= nowMillis) ? 0 : nowMillis;
+    }
+
+    /** Returns whether the epoch has believed a slow clock, and offers its predecessor's time. */
+    boolean hasRepeated(ArchiveStatus.Window window) {
+        return record().earlier().reversed().stream()
+                .limit(1)
+                .filter(last -> last.leftMillis() > record().sinceMillis() + READING_MILLIS_MAX)
+                .anyMatch(last -> window.contains(last.steadyMillis() * 1_000));
+    }
+
+    /**
+     * Gives an epoch its moments back if the clock that left it has soon jumped back beyond them.
+     */
+    private EarlierEpoch confirmed(EarlierEpoch earlier) {
+        long shownMillis = behindMillis == 0 ? record().clock().lastMillis() : behindMillis;
+        return earlier.isAboveClock()
+                        && Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX
+                        && shownMillis + READING_MILLIS_MAX < earlier.steadyMillis()
+                        && earlier.steadyMillis() <= context.wallMillis()
+                ? earlier.leftAt(context.wallMillis())
+                : earlier;
+    }
+
+    /** Reads the wall clock, and returns whether a write of the record would note a new doubt. */
+    boolean readClock(ArchivedMoments moments) {
+        gapEndMillis =
+                moments.clockGaps().values().stream()
+                        .flatMap(List::stream)
+                        .mapToLong(gap -> TimeUnit.MICROSECONDS.toMillis(gap.toMicros()))
+                        .max()
+                        .orElse(0);
+        ClockReadings known = record().clock();
+        ClockReadings next = clock(record().earlier(), false);
+        behindMillis = next.lastMillis() < known.highestMillis() ? next.lastMillis() : behindMillis;
+        return next.isInDoubt() != known.isInDoubt()
+                || next.doubtedMillis() != known.doubtedMillis();
+    }
+
+    private ClockReadings clock(List<EarlierEpoch> earlier, boolean beginsEpoch) {
+        long reached = earlier.stream().mapToLong(EarlierEpoch::steadyMillis).max().orElse(0);
+        return record().clock().next(context.wallMillis(), reached, gapEndMillis, beginsEpoch);
     }
 
     boolean recordsHistory() {
@@ -111,9 +176,10 @@ final class EpochClaim {
         context.tasks().submit(() -> write(before -> change.apply(before).next(), then));
     }
 
-    /** Adds the epochs that were left, and the place of a new one. */
+    /** Adds the epochs that were left, the place of a new one, and the clock. */
     private EpochRecord completed(EpochRecord next) {
         List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
+        earlier.replaceAll(this::confirmed);
         unrecorded.stream()
                 .filter(left ->
                         next.earlier().stream().noneMatch(known -> known.epoch() == left.epoch()))
@@ -136,7 +202,9 @@ final class EpochClaim {
                 next.tokens().size() == 1 && next.seen().place().isEmpty()
                         ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0, 0)
                         : next.seen(),
-                earlier);
+                earlier,
+                next.lost(),
+                clock(earlier, next.epoch() != record().epoch()));
     }
 
     private boolean hasBackups(EarlierEpoch earlier) {
@@ -232,6 +300,7 @@ final class EpochClaim {
                                 .mapToLong(earlier -> earlier.seen().retentionMillis())
                                 .filter(millis -> millis > 0)
                                 .findFirst()
-                                .orElse(0)));
+                                .orElse(0),
+                        record.clock().doubtedMillis()));
     }
 }

@@ -11,6 +11,7 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.PointInTimeRecovery;
@@ -195,7 +196,9 @@ public record EpochHistory(
     /** Returns the moments from one on that an epoch has lost, and that no other has. */
     public List<Loss> losses(
             EarlierEpoch earlier, TableId table, Optional<Window> present, long fromMicros) {
-        if (earlier.damage().isAccepted(table) || wasMistake(earlier)) {
+        if (earlier.leftMillis() == 0
+                || earlier.damage().isAccepted(table)
+                || wasMistake(earlier)) {
             return List.of();
         }
         return damage(earlier, table)
@@ -216,8 +219,8 @@ public record EpochHistory(
 
     private Stream<Loss> damage(EarlierEpoch earlier, TableId table) {
         EpochCheck check = checkOf(earlier);
-        if (check.isComplete() && check.found().isPresent()) {
-            return check.found().get().losses().stream()
+        if (check.isComplete() && absence(earlier).isEmpty()) {
+            return check.found().orElseThrow().losses().stream()
                     .filter(loss -> loss.table().equals(table))
                     .map(loss ->
                             new Loss(
@@ -227,8 +230,9 @@ public record EpochHistory(
                                     loss.cause()));
         }
         long toMicros =
-                earlier.wasMissing()
-                        ? TimeUnit.MILLISECONDS.toMicros(earlier.leftMillis())
+                earlier.wasMissing() || earlier.isAboveClock()
+                        ? TimeUnit.MILLISECONDS.toMicros(
+                                Math.max(earlier.leftMillis(), earlier.steadyMillis()))
                         : earlier.untilMicros();
         return absence(earlier)
                 .or(() ->
@@ -243,20 +247,19 @@ public record EpochHistory(
                 .stream();
     }
 
-    /**
-     * Returns why none of an epoch's moments can be offered. A former store that has never answered
-     * counts, or nobody could accept that it is gone.
-     */
+    /** Returns why an epoch's moments cannot be offered. */
     Optional<String> absence(EarlierEpoch earlier) {
         EpochCheck check = checkOf(earlier);
         if (check.contents().orElse(null) instanceof Missing(String cause)) {
             return Optional.of(cause);
         }
-        return Optional.of(check.error())
-                .filter(error ->
-                        !error.isEmpty()
-                                && check.contents().isEmpty()
-                                && !places.contains(earlier.seen().place()));
+        return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> earlier.isAboveClock());
+    }
+
+    /** Returns whether an epoch's store fails, and no window waits for it. */
+    boolean isGivenUp(EarlierEpoch earlier) {
+        return !checkOf(earlier).error().isEmpty()
+                && (!earlier.damage().cause().isEmpty() || isShortStay(earlier));
     }
 
     /** Returns whether a missing epoch needs no alarm. */

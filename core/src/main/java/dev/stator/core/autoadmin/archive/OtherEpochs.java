@@ -46,11 +46,15 @@ final class OtherEpochs {
 
     private static final int PROGRESS_BURST = 60;
 
+    /** A former place that fails for so long, while the present one works, counts as missing. */
+    private static final long OUTAGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+
     private final AdminContext context;
     private final List<String> places;
     private final EpochClaim claim;
     private final SpoolPoll poll;
     private final ArchivedTables tables;
+    private final Map<Long, Long> failsSinceNanos = new TreeMap<>();
     private List<EpochCheck.Order> orders = List.of();
     private List<ArchiveAssignment.Need> needs = List.of();
     private Map<EpochCheck.Id, EpochCheck> checks = Map.of();
@@ -99,15 +103,26 @@ final class OtherEpochs {
         }
         order();
         Map<EpochCheck.Id, EpochCheck> before = checks;
-        checks =
-                context.host()
-                        .oldArchives()
-                        .map(port -> port.check(orders, demand))
-                        .orElse(Map.of());
+        checks = new LinkedHashMap<>();
+        context.host().oldArchives().ifPresent(port -> checks.putAll(port.check(orders, demand)));
+        boolean works = status.filter(told -> told.lastError().isEmpty()).isPresent();
+        claim.record().earlier().forEach(earlier -> limitOutage(earlier, works));
         isReviewed &= checks.equals(before);
         if (status.isPresent() && !isReviewed) {
             review(status.get());
             isReviewed = true;
+        }
+    }
+
+    /** Otherwise nobody could accept that a former store is gone. */
+    private void limitOutage(EarlierEpoch earlier, boolean presentWorks) {
+        EpochCheck check = history().checkOf(earlier);
+        long nowNanos = context.nowNanos();
+        if (!presentWorks || check.error().isEmpty() || places.contains(earlier.seen().place())) {
+            failsSinceNanos.remove(earlier.epoch());
+        } else if (nowNanos - failsSinceNanos.computeIfAbsent(earlier.epoch(), _ -> nowNanos)
+                >= OUTAGE_NANOS_MAX) {
+            checks.put(new EpochCheck.Id("", earlier.epoch()), check.asMissing());
         }
     }
 
@@ -184,7 +199,8 @@ final class OtherEpochs {
         }
         Seen seen = progress(status).orElse(record.seen());
         List<Loss> lost = Stream.concat(losses(), status.moments().losses().stream()).toList();
-        if (!seen.equals(record.seen())
+        if (claim.readClock(status.moments())
+                || !seen.equals(record.seen())
                 || !record.withLost(lost).equals(record)
                 || !checked().equals(record.earlier())) {
             isNoting = true;
@@ -203,7 +219,9 @@ final class OtherEpochs {
 
     private void tellMistakes(EpochHistory before) {
         for (EarlierEpoch earlier : before.record().earlier()) {
-            if (before.wasMistake(earlier) && !earlier.damage().isAccepted(TableId.NONE)) {
+            if (before.wasMistake(earlier)
+                    && earlier.leftMillis() > 0
+                    && !earlier.damage().isAccepted(TableId.NONE)) {
                 context.journal()
                         .note(
                                 "the archive is back in its place, and windows may have a gap from %s to %s: %s"
@@ -276,7 +294,7 @@ final class OtherEpochs {
                 found.where().place(),
                 known.manifest(),
                 Math.max(known.untilMillis(), endMillis),
-                known.retentionMillis());
+                Math.max(known.retentionMillis(), Math.min(endMillis, found.retentionMillis())));
     }
 
     /**
@@ -375,7 +393,8 @@ final class OtherEpochs {
                                 !earlier.hasExpired(nowMillis())
                                         && TimeUnit.MICROSECONDS.toMillis(micros)
                                                 <= earlier.leftMillis()
-                                        && history.absence(earlier).isEmpty())
+                                        && history.absence(earlier).isEmpty()
+                                        && !history.isGivenUp(earlier))
                         .anyMatch(earlier ->
                                 history.usable(earlier).isEmpty()
                                         || seen(earlier).untilMillis()
@@ -391,11 +410,7 @@ final class OtherEpochs {
                                 || history.record().earlier().stream()
                                         .noneMatch(earlier ->
                                                 earlier.epoch() == order.id().epoch()
-                                                        && (history.absence(earlier).isPresent()
-                                                                || history.isShortStay(earlier))
-                                                        && !history.checkOf(earlier)
-                                                                .error()
-                                                                .isEmpty()))
+                                                        && history.isGivenUp(earlier)))
                 .flatMap(order -> Stream.ofNullable(checks.get(order.id())));
     }
 

@@ -101,8 +101,18 @@ public final class BackupAdmin {
         context.submit(new BackupTask.Adopt(context, rules, backup, reply), reply);
     }
 
+    /** Below the feature level only the manifest knows of losses. */
+    private boolean awaitsManifest(long deadlineNanos) {
+        return !losses.areRecorded()
+                && !records.all().isEmpty()
+                && archive.isAvailable()
+                && archive.status().isEmpty()
+                && archive.outage().isEmpty()
+                && context.nowNanos() - deadlineNanos < 0;
+    }
+
     private void whenLoaded(long deadlineNanos, Consumer<AdminResponse> reply, Runnable then) {
-        if (context.records().isLoaded() && records.isLoaded()) {
+        if (context.records().isLoaded() && records.isLoaded() && !awaitsManifest(deadlineNanos)) {
             then.run();
         } else if (context.records().isInDoubt() || context.nowNanos() - deadlineNanos >= 0) {
             reply.accept(new AdminResponse.NotLeader(Optional.empty()));

@@ -64,11 +64,17 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
             Map<TableId, Window> windows,
             List<Loss> losses,
             Map<Pin, String> pins,
-            List<TenureEnd> ends)
+            List<TenureEnd> ends,
+            long retentionMillis)
             implements Contents {}
 
     public Optional<Found> found() {
         return contents.filter(Found.class::isInstance).map(Found.class::cast);
+    }
+
+    /** Takes the error for the loss of the whole epoch. */
+    public EpochCheck asMissing() {
+        return new EpochCheck(Optional.of(new Missing(error)), error, demandServed);
     }
 
     /** Returns whether every object was read, or is known to be missing. */

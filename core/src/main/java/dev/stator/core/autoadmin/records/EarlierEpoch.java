@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.records;
 
+import dev.stator.core.format.Dating;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.table.PointInTimeRecovery;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 /**
  * An epoch that the cluster has left.
  *
+ * @param leftMillis zero if its clock was behind throughout, so that it gives only its backups
  * @param wasMissing whether it was left because the archive's place did not have it
  */
 public record EarlierEpoch(
@@ -89,9 +91,30 @@ public record EarlierEpoch(
         return TimeUnit.MILLISECONDS.toMicros(Math.min(seen.untilMillis(), leftMillis) + 1) - 1;
     }
 
+    public EarlierEpoch leftAt(long millis) {
+        return new EarlierEpoch(epoch, sinceMillis, millis, wasMissing, seen, damage);
+    }
+
+    /** Returns the latest time that the epoch is known to have reached without a jump. */
+    public long steadyMillis() {
+        return Math.min(seen.untilMillis(), seen.retentionMillis());
+    }
+
+    /**
+     * Returns whether it was left by a clock far below its own, and no jump ahead explains that.
+     */
+    public boolean isAboveClock() {
+        return leftMillis > 0
+                && steadyMillis() - leftMillis
+                        > Math.max(
+                                TimeUnit.MICROSECONDS.toMillis(Dating.SHORT_JUMP_MICROS),
+                                seen.untilMillis() - steadyMillis());
+    }
+
     /** Returns whether the longest window has passed the epoch. */
     public boolean hasExpired(long nowMillis) {
-        return nowMillis - leftMillis > TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX);
+        return nowMillis - Math.max(leftMillis, steadyMillis())
+                > TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX);
     }
 
     void write(BinaryWriter out) {

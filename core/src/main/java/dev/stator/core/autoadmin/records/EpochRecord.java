@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * @param cause why the epoch before this one was left; empty for a cluster's first
  * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
  * @param tokens those of the last tenures in this epoch, the latest last
- * @param earlier the oldest first. It and {@code seen} are recorded from feature level 10 on
+ * @param earlier the oldest first. It, {@code seen} and {@code clock} are recorded from feature
+ *     level 10 on
  * @param lost a loss of each of the first tables that have one in any epoch, from level 10 on. They
  *     are told until a tenure has read the archive
  */
@@ -36,7 +37,8 @@ public record EpochRecord(
         List<Long> tokens,
         Seen seen,
         List<EarlierEpoch> earlier,
-        List<Loss> lost) {
+        List<Loss> lost,
+        ClockReadings clock) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
@@ -45,7 +47,17 @@ public record EpochRecord(
     private static final int CAUSE_LENGTH_MAX = 200;
 
     public static final EpochRecord NONE =
-            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of(), List.of());
+            new EpochRecord(
+                    0,
+                    0,
+                    0,
+                    "",
+                    false,
+                    List.of(),
+                    Seen.NEVER,
+                    List.of(),
+                    List.of(),
+                    ClockReadings.NONE);
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
@@ -81,8 +93,7 @@ public record EpochRecord(
                 new ArrayList<>(
                         tokens.subList(Math.max(0, tokens.size() + 1 - TOKENS_MAX), tokens.size()));
         known.add(token);
-        return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, hasManifest, known, seen, earlier, lost);
+        return next(hasManifest, known);
     }
 
     /** Returns the next version, with a new epoch that is named after its first token. */
@@ -96,19 +107,18 @@ public record EpochRecord(
                 List.of(token),
                 Seen.NEVER,
                 earlier,
-                lost);
+                lost,
+                clock);
     }
 
     /** Returns the next version, which knows of a manifest. */
     public EpochRecord withManifest() {
-        return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, true, tokens, seen, earlier, lost);
+        return next(true, tokens);
     }
 
     /** Returns the same version with another history. */
     public EpochRecord with(Seen next, List<EarlierEpoch> before) {
-        return new EpochRecord(
-                version, epoch, sinceMillis, cause, hasManifest, tokens, next, before, lost);
+        return with(next, before, lost, clock);
     }
 
     /**
@@ -118,9 +128,12 @@ public record EpochRecord(
         Map<TableId, Loss> first = new TreeMap<>();
         losses.forEach(loss -> first.putIfAbsent(loss.table(), loss));
         lost.forEach(loss -> first.replace(loss.table(), loss));
-        List<Loss> kept = first.values().stream().limit(LOST_MAX).toList();
+        return with(seen, earlier, first.values().stream().limit(LOST_MAX).toList(), clock);
+    }
+
+    public EpochRecord with(Seen next, List<EarlierEpoch> old, List<Loss> all, ClockReadings now) {
         return new EpochRecord(
-                version, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier, kept);
+                version, epoch, sinceMillis, cause, hasManifest, tokens, next, old, all, now);
     }
 
     private static void write(Loss loss, BinaryWriter out) {
@@ -138,8 +151,12 @@ public record EpochRecord(
 
     /** Returns the next version. */
     public EpochRecord next() {
+        return next(hasManifest, tokens);
+    }
+
+    private EpochRecord next(boolean has, List<Long> known) {
         return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier, lost);
+                version + 1, epoch, sinceMillis, cause, has, known, seen, earlier, lost, clock);
     }
 
     private Item encode(String writeId) {
@@ -154,13 +171,17 @@ public record EpochRecord(
                 TOKENS,
                 new AttributeValue.L(
                         tokens.stream().<AttributeValue>map(SystemItems::number).toList()));
-        if (!seen.equals(Seen.NEVER) || !earlier.isEmpty()) {
+        if (!clock.equals(ClockReadings.NONE)) {
             BinaryWriter out = new BinaryWriter();
             seen.write(out);
             out.writeVarint(earlier.size());
             earlier.forEach(each -> each.write(out));
             out.writeVarint(lost.size());
             lost.forEach(each -> write(each, out));
+            out.writeFixed64(clock.lastMillis());
+            out.writeFixed64(clock.highestMillis());
+            out.writeBoolean(clock.isInDoubt());
+            out.writeFixed64(clock.doubtedMillis());
             item.put(HISTORY, new AttributeValue.B(out.toBytes()));
         }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
@@ -172,11 +193,15 @@ public record EpochRecord(
         Seen seen = Seen.NEVER;
         List<EarlierEpoch> earlier = List.of();
         List<Loss> lost = List.of();
+        ClockReadings clock = ClockReadings.NONE;
         if (item.get(HISTORY) instanceof AttributeValue.B(Bytes bytes)) {
             BinaryReader in = new BinaryReader(bytes);
             seen = Seen.read(in);
             earlier = Stream.generate(() -> EarlierEpoch.read(in)).limit(in.readCount(1)).toList();
             lost = Stream.generate(() -> readLoss(in)).limit(in.readCount(1)).toList();
+            clock =
+                    new ClockReadings(
+                            in.readFixed64(), in.readFixed64(), in.readBoolean(), in.readFixed64());
             in.expectEnd();
         }
         return new EpochRecord(
@@ -190,6 +215,7 @@ public record EpochRecord(
                         .toList(),
                 seen,
                 earlier,
-                lost);
+                lost,
+                clock);
     }
 }

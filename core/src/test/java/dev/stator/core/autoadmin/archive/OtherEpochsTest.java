@@ -128,7 +128,8 @@ class OtherEpochsTest implements OldArchivePort {
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
                         Map.of(),
-                        List.of()));
+                        List.of(),
+                        endMillis));
     }
 
     private boolean has(long millis) {
@@ -290,5 +291,50 @@ class OtherEpochsTest implements OldArchivePort {
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
         world.run(11_000);
         assertThat(losses().shortBackups()).as("after a jump, while no table is archived").isOne();
+    }
+
+    private void leaveWithClockBehind(long millis) {
+        store.retentionMillis = SmallWorld.WALL_MILLIS;
+        long first = begin();
+        world.wallAheadMillis = -millis;
+        moveTo("wrong", 0);
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(losses().toString()).contains("a wall clock was wrong");
+    }
+
+    @Test
+    void anEpochThatASlowClockHasLeftIsLostUntilThatClockReturns() {
+        leaveWithClockBehind(TimeUnit.DAYS.toMillis(365));
+        world.wallAheadMillis = 0;
+        moveTo("scripted", 0);
+
+        assertThat(has(endMillis)).isTrue();
+        assertThat(losses().losses()).isEmpty();
+        var port = (ScriptedArchive) world.host(leader).archive.orElseThrow();
+        assertThat(port.assignments.getLast().claim().doubtedMillis()).isGreaterThan(endMillis);
+    }
+
+    @Test
+    void aClockThatReachesTheEndOfAnEpochSteadilyDoesNotConfirmIt() {
+        leaveWithClockBehind(120_000);
+        world.run(130_000);
+        succeed();
+
+        assertThat(has(endMillis)).isFalse();
+    }
+
+    @Test
+    void aFormerStoreThatDoesNotAnswerLosesNothingForAnHour() {
+        long first = begin();
+        moveTo("other", 0);
+        checks.put(new EpochCheck.Id("", first), new EpochCheck(Optional.empty(), "no answer", 0));
+        assertThat(losses().losses()).isEmpty();
+        assertThat(listing().status().orElseThrow().lastError()).isEqualTo("no answer");
+
+        world.run(3_600_000);
+        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        succeed();
+        assertThat(losses().losses()).isEmpty();
+        assertThat(listing().status().orElseThrow().lastError()).isEmpty();
     }
 }

@@ -34,7 +34,7 @@ public final class Archivist {
     private final String cluster;
     private final ArchivistOptions options;
 
-    private Claim claim = new Claim(0, 0, List.of(), false, 0);
+    private Claim claim = new Claim(0, 0, List.of(), false, 0, 0);
     private Attempts opening = new Attempts();
     private @Nullable OpenEpoch open;
     private Epoch epoch;
@@ -138,8 +138,7 @@ public final class Archivist {
                             numbers.isEmpty() ? 0 : numbers.getLast(),
                             claim.token(),
                             options);
-            draft.inheritRetention(
-                    Math.min(nowMicros, TimeUnit.MILLISECONDS.toMicros(claim.retentionMillis())));
+            draft.inheritRetention(TimeUnit.MILLISECONDS.toMicros(claim.retentionMillis()));
             draft.tick(nowMicros, 0);
             damage.forEach(detail -> draft.found(Kind.OBJECT_ALTERED, detail, false));
             open = new OpenEpoch(epoch, options, latest, draft);

@@ -91,6 +91,11 @@ final class Draft {
         return Math.min(nowMicros, retention.micros());
     }
 
+    /** Returns the latest time that the wall clock has reached without a jump. */
+    long steadyMicros() {
+        return retention.micros();
+    }
+
     WrongClocks clocks() {
         return clocks;
     }
@@ -241,6 +246,7 @@ final class Draft {
 
     void follow(ArchiveAssignment assignment) {
         raise(assignment.level());
+        clocks.doubt(TimeUnit.MILLISECONDS.toMicros(assignment.claim().doubtedMillis()));
         isChanged |= holds.follow(assignment, retentionMicros());
         Map<TableId, List<Long>> pins = new HashMap<>();
         for (Pin pin : holds.pins()) {
@@ -249,8 +255,11 @@ final class Draft {
         Set<TableId> named = new HashSet<>();
         for (ArchiveAssignment.Table table : assignment.tables()) {
             named.add(table.id());
+            long created = TimeUnit.MILLISECONDS.toMicros(table.createdMillis());
             isChanged |=
-                    tables.computeIfAbsent(table.id(), id -> new DraftTable(id, nowMicros))
+                    tables.computeIfAbsent(
+                                    table.id(),
+                                    id -> new DraftTable(id, nowMicros).createdAt(created))
                             .keepFor(
                                     TimeUnit.MILLISECONDS.toMicros(table.retentionMillis()),
                                     options.sizeBoundBytes(),
@@ -383,6 +392,13 @@ final class Draft {
     void found(Kind kind, String detail, boolean isOpen) {
         isChanged |=
                 findings.add(new Finding(kind, nowMicros, Optional.empty(), 0, detail, isOpen));
+    }
+
+    /** Returns whether a window may need a log object that was bad when its turn came. */
+    boolean keepsLogs() {
+        return findings.all().stream()
+                .filter(each -> each.kind() != Kind.COPY && each.kind() != Kind.LATE_WRITE)
+                .anyMatch(each -> retentionMicros() - each.foundMicros() < Sweep.KEPT_MICROS);
     }
 
     private boolean isOver(Finding finding) {

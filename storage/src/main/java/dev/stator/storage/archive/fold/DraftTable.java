@@ -51,6 +51,9 @@ final class DraftTable {
 
     private boolean isEndPostponed;
 
+    /** No right timestamp lies before it. Only the tenure that takes the table in knows it. */
+    private long createdMicros;
+
     DraftTable(TableId id, long nowMicros) {
         this.id = id;
         this.beganMicros = nowMicros;
@@ -87,7 +90,7 @@ final class DraftTable {
                 clocks());
     }
 
-    private Clocks clocks() {
+    Clocks clocks() {
         return new Clocks(
                 chains.values().stream()
                         .map(chain -> chain.clock().toGroup(chain.group()))
@@ -98,6 +101,19 @@ final class DraftTable {
 
     TableId id() {
         return id;
+    }
+
+    long beganMicros() {
+        return beganMicros;
+    }
+
+    long createdMicros() {
+        return createdMicros;
+    }
+
+    DraftTable createdAt(long micros) {
+        createdMicros = micros <= beganMicros + Dating.TOLERANCE_MICROS ? micros : 0;
+        return this;
     }
 
     long periodMicros() {
@@ -198,18 +214,6 @@ final class DraftTable {
                 child.thinnedBelow(parent.exactFromLsn());
                 handOver(child);
             }
-        }
-    }
-
-    /**
-     * Gives a span to a chain that has its log from the first entry on.
-     *
-     * @param range the group's range at the LSN
-     */
-    void beginIfWhole(DraftChain chain, KeyRange range, long lsn) {
-        if (chain.isWholeFromFirst(lsn)) {
-            chain.begin(new Span(range, 0, 0, 0), 0);
-            handOver(chain);
         }
     }
 

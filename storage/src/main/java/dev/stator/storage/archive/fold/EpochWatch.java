@@ -10,6 +10,8 @@ import dev.stator.storage.archive.manifest.Sharing;
 import dev.stator.storage.archive.manifest.Sharing.Need;
 import dev.stator.storage.archive.manifest.Sharing.Order;
 import dev.stator.storage.archive.manifest.Sharing.Seen;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,13 +122,26 @@ final class EpochWatch {
             return known;
         }
         long number = newer.isEmpty() ? known.number() : newer.getLast();
-        return known.number() > 0 && !newer.isEmpty()
-                ? concurrent(known.epoch(), number)
-                : new Seen(
-                        known.epoch(),
-                        number,
-                        holds.runMicros(),
-                        isFirst ? Order.EARLIER : Order.UNKNOWN);
+        if (known.number() > 0 && !newer.isEmpty() && !isCompleted(known)) {
+            return concurrent(known.epoch(), number);
+        }
+        Order order = known.number() > 0 ? known.order() : Order.UNKNOWN;
+        return new Seen(known.epoch(), number, holds.runMicros(), isFirst ? Order.EARLIER : order);
+    }
+
+    /** Returns whether the new manifests of an epoch are old ones, which someone has put back. */
+    private boolean isCompleted(Seen other) throws IOException {
+        long beganMicros =
+                draft.tables().stream().mapToLong(DraftTable::beganMicros).min().orElse(0);
+        try {
+            return other.order() != Order.CONCURRENT
+                    && new Manifests(epoch(other.epoch()))
+                            .latestAbove(other.number())
+                            .filter(last -> last.precedes(epoch.number(), beganMicros))
+                            .isPresent();
+        } catch (DamagedObjectException | WrongKeyException _) {
+            return false;
+        }
     }
 
     /** Adds what an epoch needs of this one. Its windows pass also while its cluster is down. */

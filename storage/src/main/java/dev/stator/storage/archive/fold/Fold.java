@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.model.key.KeyRange;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
@@ -10,10 +11,11 @@ import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectReader;
 import dev.stator.storage.archive.manifest.Chain;
-import dev.stator.storage.archive.manifest.Clocks;
+import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** Reads log objects, notes their records in the chains, and sorts the new versions into layers. */
@@ -24,6 +26,7 @@ final class Fold {
     private static final int READ_FACTOR = 4;
 
     private static final int OUTAGE_HOLE_WAITS = 30;
+    private static final long AGAIN_MICROS = 30_000_000;
 
     private final Epoch epoch;
     private final ArchivistOptions options;
@@ -32,6 +35,8 @@ final class Fold {
     private final Trash trash;
     private final EntryDigests digests;
     private final VersionBuffer buffer = new VersionBuffer();
+    private final ArrayDeque<LogObjectName> again = new ArrayDeque<>();
+    private long againMicros;
 
     /** The object that the last step has left half read. A successor reads it again. */
     private @Nullable Reading reading;
@@ -57,8 +62,7 @@ final class Fold {
         while (objects < OBJECTS_PER_STEP_MAX
                 && readBytes < READ_FACTOR * options.bufferBytes()
                 && !isFull()) {
-            LogObjectName name =
-                    reading != null ? reading.name() : logs.next(draft.holds().runMicros());
+            LogObjectName name = reading != null ? reading.name() : next();
             if (name == null) {
                 break;
             }
@@ -68,12 +72,32 @@ final class Fold {
             } catch (IOException e) {
                 reading = null;
                 BadObject bad = BadObject.of(e);
-                if (logs.givesUp(name, draft.holds().runMicros(), waitMicros(name))) {
+                if (!logs.isFolded(name)
+                        && logs.givesUp(name, draft.holds().runMicros(), waitMicros(name))) {
                     skip(name, bad);
                 }
             }
         }
         return objects > 0;
+    }
+
+    /** An object that stayed bad is still in the store, and may fill a hole when it reads well. */
+    private @Nullable LogObjectName next() throws IOException {
+        long runMicros = draft.holds().runMicros();
+        LogObjectName name = logs.next(runMicros);
+        if (name == null
+                && runMicros >= againMicros
+                && again.isEmpty()
+                && draft.keepsLogs()
+                && draft.tables().stream()
+                        .anyMatch(table -> table.chains().stream().anyMatch(DraftChain::hasHole))) {
+            String prefix = LogObjectName.prefix(epoch.cluster());
+            for (var object : epoch.store().list(prefix, "", ObjectStore.LIST_MAX)) {
+                LogObjectName.parse(object.name()).filter(logs::isFolded).ifPresent(again::add);
+            }
+            againMicros = runMicros + AGAIN_MICROS * Math.max(1, again.size());
+        }
+        return name != null ? name : again.poll();
     }
 
     /** An object that the store lists, while no node's objects read well, points to an outage. */
@@ -104,17 +128,24 @@ final class Fold {
             ArchiveRecord record = records.next();
             if (record == null) {
                 reading = null;
-                logs.readWell(name, draft.holds().runMicros());
+
                 done(name);
                 break;
             }
-            take(name.node(), record);
-            draft.changed();
+            // The marks of an object that is read again would look like a clock that goes back.
+            if (!(record instanceof ArchiveRecord.Mark) || !logs.isFolded(name)) {
+                take(name.node(), record);
+                draft.changed();
+            }
         }
         return sizeBytes;
     }
 
     private void done(LogObjectName name) {
+        if (logs.isFolded(name)) {
+            return;
+        }
+        logs.readWell(name, draft.holds().runMicros());
         logs.done(name);
         if (!logs.isShared(name)) {
             trash.add(name.toString());
@@ -126,6 +157,7 @@ final class Fold {
     private void skip(LogObjectName name, BadObject bad) throws IOException {
         LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
         if (bad.kind() != Kind.OBJECT_MISSING || !logs.mayBeDeleted(last)) {
+
             long more = last.sequence() - name.sequence();
             draft.found(
                     bad.kind(),
@@ -169,7 +201,7 @@ final class Fold {
                 }
             }
             case ArchiveRecord.Mark mark -> {
-                table.beginIfWhole(chain, mark.range(), mark.lsn());
+                beginIfWhole(table, chain, mark.range(), mark.lsn());
                 draft.clocks().take(table, chain, mark);
                 chain.noteDemand(mark);
             }
@@ -179,18 +211,23 @@ final class Fold {
                 }
             }
             case ArchiveRecord.BaseEnd end -> {
-                table.beginIfWhole(chain, end.range(), end.lsn());
+                beginIfWhole(table, chain, end.range(), end.lsn());
                 if (chain.addEnd(node, end)) {
-                    draft.clocks()
-                            .stamped(
-                                    table,
-                                    chain,
-                                    new Clocks.Reading(end.lsn(), end.validFromMicros()));
+                    draft.clocks().take(table, chain, end);
                     table.beginAt(chain, end);
                 }
             }
         }
         table.handOver(chain);
+    }
+
+    /** Gives a span to a chain that has its log from the first entry up to an LSN. */
+    private void beginIfWhole(DraftTable table, DraftChain chain, KeyRange range, long lsn) {
+        if (chain.isWholeFromFirst(lsn)) {
+            draft.clocks().beginsSpan(table, chain, lsn);
+            chain.begin(new Span(range, 0, 0, 0), 0);
+            table.handOver(chain);
+        }
     }
 
     /** Notes the first copy of an entry, and compares every other with it. */

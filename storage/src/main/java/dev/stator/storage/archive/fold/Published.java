@@ -56,11 +56,30 @@ final class Published {
             losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
             lost.ofPins()
                     .forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
-            table.wholePins().forEach(micros -> wholePins.add(new Pin(table.id(), micros)));
+            long unreadMicros = unreadFrom(table.id());
+            for (long micros : table.wholePins()) {
+                Pin pin = new Pin(table.id(), micros);
+                if (micros < unreadMicros) {
+                    wholePins.add(pin);
+                } else {
+                    lostPins.put(
+                            pin, "a layer that was damaged at its last check is being read again");
+                }
+            }
             if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {
                 givenUp.add(table.id());
             }
         }
+    }
+
+    /** Returns the first moment that may need a layer which version 1 has marked as damaged. */
+    private long unreadFrom(TableId table) {
+        return manifest.layers().stream()
+                .filter(layer -> layer.checkedMicros() == 0)
+                .flatMap(layer -> layer.parts().stream())
+                .mapToLong(part -> part.oldestMicrosOf(table).orElse(Long.MAX_VALUE))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static long millis(long micros) {
@@ -83,7 +102,7 @@ final class Published {
                 isFull,
                 losses,
                 lostPins,
-                retentionMicros(),
+                manifest.head().retentionMicros(),
                 clockGaps);
     }
 

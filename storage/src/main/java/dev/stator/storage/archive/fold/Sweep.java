@@ -31,7 +31,8 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>old manifests, and layers that no manifest will name;
  *   <li>epochs that have been silent for longer than any window, and name no pin;
- *   <li>log objects that are folded, unless another epoch may still fold them;
+ *   <li>log objects that are folded, unless one may have been bad then, or another epoch may still
+ *       fold them;
  *   <li>log objects for which no node has vouched in a week, unless another epoch may need them.
  * </ul>
  */
@@ -40,7 +41,7 @@ final class Sweep {
     static final int MANIFESTS_KEPT = 2;
 
     private static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
-    private static final long EPOCH_KEPT_MICROS = TimeUnit.DAYS.toMicros(36);
+    static final long KEPT_MICROS = TimeUnit.DAYS.toMicros(36);
 
     private static final int STRAYS_MAX = 10_000;
 
@@ -183,7 +184,7 @@ final class Sweep {
      * another epoch stays too, since that keeps the pin.
      */
     private boolean hasExpired(Seen other) throws IOException {
-        if (watch.silentMicros(other) <= EPOCH_KEPT_MICROS) {
+        if (watch.silentMicros(other) <= KEPT_MICROS) {
             return false;
         }
         try {
@@ -209,7 +210,9 @@ final class Sweep {
 
     private boolean isUnneededLog(String name) {
         LogObjectName log = LogObjectName.parse(name).orElse(null);
-        if (log == null || (logs.isFolded(log) ? logs.isShared(log) : !isOldStray(log))) {
+        if (log == null
+                || draft.keepsLogs()
+                || (logs.isFolded(log) ? logs.isShared(log) : !isOldStray(log))) {
             return false;
         }
         Invariants.check(

@@ -10,6 +10,7 @@ import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.manifest.Chain;
 import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.Clocks.Reading;
@@ -19,6 +20,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps wrong clocks from making a restore wrong. Three things make a gap: a leader's doubt, a mark
@@ -34,6 +37,9 @@ final class WrongClocks {
 
     private final Draft draft;
     private final Manifest.Head opened;
+
+    /** The system group knows that writes before this time may be stamped too early. */
+    private long doubtedMicros;
 
     WrongClocks(Draft draft, Manifest.Head opened) {
         this.draft = draft;
@@ -63,19 +69,65 @@ final class WrongClocks {
                 + SHORT_JUMP_MICROS;
     }
 
+    void doubt(long untilMicros) {
+        doubtedMicros = untilMicros;
+    }
+
+    private Stream<DraftTable> system() {
+        return Stream.ofNullable(draft.table(TableId.NONE));
+    }
+
+    private Stream<Gap> systemGaps() {
+        return system().flatMap(table -> table.clocks().gaps().stream());
+    }
+
+    /**
+     * Runs before a chain begins a span at an LSN. No mark has checked the timestamps up to there,
+     * so the span gives no moment before the end of the system group's last gap.
+     */
+    void beginsSpan(DraftTable table, DraftChain chain, long lsn) {
+        long reached =
+                system().flatMapToLong(DraftTable::settledTimes)
+                        .reduce(draft.steadyMicros(), Math::max);
+        long end =
+                !draft.isLast() && reached > draft.nowMicros() + AHEAD_MICROS_MAX
+                        ? Gap.OPEN
+                        : systemGaps().mapToLong(Gap::toMicros).reduce(doubtedMicros, Math::max);
+        Gap gap =
+                new Gap(
+                        chain.hasSpan() || chain.isBroken()
+                                ? chain.settledMicros(chain.reachedLsn()) + 1
+                                : 0,
+                        end);
+        if (GroupClock.lengthOf(gap) > 0) {
+            table.sparePinsIn(gap);
+            if (end == Gap.OPEN) {
+                tell(table, chain, lsn, gap);
+            }
+            chain.clock().refuse(new Refusal(lsn, gap));
+            // As in older groups, writes below this time are late, and marks below it end no gap.
+            chain.add(new Chain.Mark(lsn, Math.min(end - 1, reached)));
+        }
+    }
+
     /**
      * Returns a new entry's versions. They lie above the settled time, so they change no moment.
      */
     List<Version> take(DraftTable table, DraftChain chain, ArchiveRecord.Entry entry) {
         takeDating(table, chain, entry);
+        long created = table.createdMicros() - 2 * TOLERANCE_MICROS;
+        if (created <= draft.nowMicros()
+                && chain.clock().refusals.isEmpty()
+                && entry.versions().stream().anyMatch(each -> each.timestampMicros() < created)) {
+            chain.add(new Chain.Mark(entry.lsn() - 1, created));
+        }
         long first = chain.settledMicros(entry.lsn() - 1) + 1;
         long oldest = first;
         for (Version version : entry.versions()) {
             oldest = Math.min(oldest, version.timestampMicros());
-            stamped(
-                    table,
-                    chain,
-                    new Reading(entry.lsn(), Math.max(first, version.timestampMicros())));
+            Reading change = new Reading(entry.lsn(), Math.max(first, version.timestampMicros()));
+            see(table, chain, change, false);
+            stamped(table, chain, change);
         }
         if (oldest == first) {
             return entry.versions();
@@ -90,11 +142,18 @@ final class WrongClocks {
                 .toList();
     }
 
-    /** Notes the time of a change or a base that the layers get. */
-    void stamped(DraftTable table, DraftChain chain, Reading change) {
+    /** A base repeats old timestamps, so it is no sign that a clock has returned to them. */
+    void take(DraftTable table, DraftChain chain, ArchiveRecord.BaseEnd base) {
+        Reading highest = new Reading(base.lsn(), base.validFromMicros());
+        var _ = silenceBefore(table, chain, highest);
+        stamped(table, chain, highest);
+        beginsSpan(table, chain, base.lsn());
+    }
+
+    private void stamped(DraftTable table, DraftChain chain, Reading change) {
         GroupClock clock = chain.clock();
         table.stamped(change.micros());
-        see(table, chain, change);
+
         if (change.micros() >= clock.highest.micros() || isAhead(change.micros())) {
             clock.highest =
                     new Reading(
@@ -122,7 +181,7 @@ final class WrongClocks {
             clock.settledMicros = mark.settledMicros();
             review(table, chain);
         }
-        see(table, chain, new Reading(mark.lsn(), mark.settledMicros()));
+        see(table, chain, new Reading(mark.lsn(), mark.settledMicros()), false);
         chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
     }
 
@@ -133,7 +192,7 @@ final class WrongClocks {
         }
         Dating.Doubt doubt = record.dating().doubt();
         if (doubt.isSkipped()) {
-            see(table, chain, new Reading(record.lsn(), doubt.fromMicros() - 1));
+            see(table, chain, new Reading(record.lsn(), doubt.fromMicros() - 1), false);
         }
         see(table, chain, new Reading(record.lsn(), record.dating().micros()), doubt.isSkipped());
         for (Gap possible :
@@ -148,44 +207,53 @@ final class WrongClocks {
         }
     }
 
-    /** Notes a time that the group's log has shown. */
-    private void see(DraftTable table, DraftChain chain, Reading reading) {
-        see(table, chain, reading, false);
-    }
-
-    /**
-     * @param hasJumpedAhead whether the leader knows that its clock has not just come back
-     */
-    private void see(DraftTable table, DraftChain chain, Reading reading, boolean hasJumpedAhead) {
+    /** Notes a time that the group's log has shown, and returns the time that it has skipped. */
+    private @Nullable Gap silenceBefore(DraftTable table, DraftChain chain, Reading reading) {
         GroupClock clock = chain.clock();
         clock.hasNews = true;
         if (clock.latestMicros == 0) {
             clock.latestMicros = table.settledTimes().reduce(reading.micros(), Math::min);
         }
-        if (reading.micros() - clock.latestMicros > SHORT_JUMP_MICROS) {
+        boolean skips = reading.micros() - clock.latestMicros > SHORT_JUMP_MICROS;
+        if (skips) {
             clock.addSilence(reading.micros());
-            Gap silence = clock.silences.getLast();
-            // The clock that was believed may have been behind, and be right again now.
-            for (Clocks.Correction correction : table.corrections()) {
-                if (reading.lsn() <= chain.reachedLsn()
-                        && silence.contains(correction.highestMicros() - 1)) {
-                    // The moments that it has shown meanwhile would have later writes.
-                    long shownMicros = Math.max(0, silence.fromMicros() - correction.fromMicros());
-                    boolean wasBehind =
-                            !hasJumpedAhead && shownMicros <= RetentionClock.BEHIND_MICROS_MAX;
-                    refuse(
-                            table,
-                            chain,
-                            reading.lsn(),
-                            new Gap(
-                                    silence.fromMicros() - (wasBehind ? shownMicros : 0),
-                                    silence.toMicros()));
-                }
+        }
+        if (reading.lsn() > chain.reachedLsn()) {
+            return null;
+        }
+        clock.latestMicros = Math.max(clock.latestMicros, reading.micros());
+        return skips ? clock.silences.getLast() : null;
+    }
+
+    /**
+     * A clock that skips to a time that was taken for ahead may have been behind since. The moments
+     * that it has shown meanwhile would then have later writes.
+     *
+     * @param hasJumpedAhead whether the leader knows that its clock has not just come back
+     */
+    private void see(DraftTable table, DraftChain chain, Reading reading, boolean hasJumpedAhead) {
+        Gap silence = silenceBefore(table, chain, reading);
+        if (silence == null) {
+            return;
+        }
+        // An idle table or a new one has no correction of its own.
+        var known = Stream.concat(Stream.of(table), system()).map(DraftTable::corrections);
+        for (Clocks.Correction correction : known.flatMap(List::stream).toList()) {
+            long from = Math.min(correction.fromMicros(), silence.fromMicros());
+            boolean isSoon = silence.fromMicros() - from <= RetentionClock.BEHIND_MICROS_MAX;
+            if (silence.contains(correction.highestMicros() - 1)) {
+                boolean wasBehind = (isSoon && !hasJumpedAhead) || wasSetBackTo(from);
+                Gap gap = wasBehind ? new Gap(from, silence.toMicros()) : silence;
+                refuse(table, chain, reading.lsn(), gap);
             }
         }
-        if (reading.lsn() <= chain.reachedLsn()) {
-            clock.latestMicros = Math.max(clock.latestMicros, reading.micros());
-        }
+    }
+
+    /** Such a correction has taken the whole window, and is not that of the epoch's first bases. */
+    private boolean wasSetBackTo(long micros) {
+        return systemGaps().anyMatch(gap -> gap.fromMicros() == 0 && gap.contains(micros - 1))
+                && system().allMatch(
+                                all -> Math.abs(micros - all.beganMicros()) > MARK_AGE_MICROS_MAX);
     }
 
     /** Judges what has come since the marks. It runs before each manifest. */
@@ -343,9 +411,14 @@ final class WrongClocks {
     }
 
     private void refuse(DraftTable table, DraftChain chain, long lsn, Gap gap) {
-        if (GroupClock.lengthOf(gap) <= 0) {
-            return;
+        if (GroupClock.lengthOf(gap) > 0) {
+            tell(table, chain, lsn, gap);
+            table.sparePinsIn(gap);
+            chain.clock().refuse(new Refusal(lsn, gap));
         }
+    }
+
+    private void tell(DraftTable table, DraftChain chain, long lsn, Gap gap) {
         if (!chain.clock().refusesAny(gap)
                 && table.chains().stream().noneMatch(other -> other.clock().refusesAny(gap))) {
             draft.found(
@@ -357,7 +430,5 @@ final class WrongClocks {
                                     ? "its start"
                                     : Instant.EPOCH.plus(gap.fromMicros(), ChronoUnit.MICROS)));
         }
-        table.sparePinsIn(gap);
-        chain.clock().refuse(new Refusal(lsn, gap));
     }
 }

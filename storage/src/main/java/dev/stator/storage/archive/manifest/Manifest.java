@@ -59,4 +59,21 @@ public record Manifest(
     public Optional<TableHistory> table(TableId id) {
         return tables.stream().filter(table -> table.id().equals(id)).findFirst();
     }
+
+    /** Returns when the epoch took in the first of its tables. */
+    public long beganMicros() {
+        return tables.stream()
+                .mapToLong(table -> table.retention().beganMicros())
+                .min()
+                .orElse(head.publishedMicros());
+    }
+
+    /**
+     * Returns whether it is older than another epoch, which a running cluster notes within seconds.
+     */
+    public boolean precedes(long epoch, long beganMicros) {
+        return head.version() >= 2
+                && sharing.seen(epoch).isEmpty()
+                && head.publishedMicros() < beganMicros;
+    }
 }

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * One thread calls {@link #step}; any thread orders, and asks for the result.
  */
 final class EpochChecker implements AutoCloseable {
+    static final String NO_MOMENT = " does not have its moment";
     static final long ROUND_MICROS = TimeUnit.MINUTES.toMicros(1);
 
     /** The pause while something is lost, or a store fails. */
@@ -314,7 +315,7 @@ final class EpochChecker implements AutoCloseable {
                     pin,
                     window != null && window.contains(pin.micros())
                             ? ""
-                            : known.getOrDefault(pin, here + " does not have its moment"));
+                            : known.getOrDefault(pin, here + NO_MOMENT));
         }
         var manifest =
                 new ArchiveStatus.Manifest(
@@ -327,7 +328,8 @@ final class EpochChecker implements AutoCloseable {
                         windows,
                         losses,
                         pins,
-                        view.manifest().sharing().ends());
+                        view.manifest().sharing().ends(),
+                        TimeUnit.MICROSECONDS.toMillis(view.manifest().head().retentionMicros()));
         if (readsParts) {
             end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
         } else {

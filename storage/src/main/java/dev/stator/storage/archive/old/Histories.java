@@ -20,12 +20,6 @@ final class Histories {
 
     /** An epoch with its latest manifest. */
     record History(long epoch, Manifest manifest) {
-        private long beganMicros() {
-            return manifest.tables().stream()
-                    .mapToLong(table -> table.retention().beganMicros())
-                    .min()
-                    .orElse(manifest.head().publishedMicros());
-        }
 
         private boolean wasWrittenBeside(History other) {
             return manifest.sharing()
@@ -33,7 +27,9 @@ final class Histories {
                     .filter(seen ->
                             seen.order() == Order.CONCURRENT
                                     || (seen.number() > 0
-                                            && seen.number() < other.manifest.head().number()))
+                                            && seen.number() < other.manifest.head().number()
+                                            && !other.manifest.precedes(
+                                                    epoch, manifest.beganMicros())))
                     .isPresent();
         }
 
@@ -48,14 +44,16 @@ final class Histories {
             if (wasWrittenBeside(other) || other.wasWrittenBeside(this) || other.hasFound(this)) {
                 return false;
             }
-            return hasFound(other) || other.manifest.head().publishedMicros() < beganMicros();
+            return hasFound(other)
+                    || other.manifest.head().publishedMicros() < manifest.beganMicros();
         }
 
         private String describe() {
             return "%016x (began %s, last written %s, tables: %d)"
                     .formatted(
                             epoch,
-                            Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(beganMicros())),
+                            Instant.ofEpochMilli(
+                                    TimeUnit.MICROSECONDS.toMillis(manifest.beganMicros())),
                             Place.timeOf(manifest),
                             manifest.tables().stream().filter(Place::isLiveTable).count());
         }

@@ -312,11 +312,7 @@ public final class Inventory {
     public List<Loss> lossesOf(TableRecord record) throws IOException {
         // Unlike a cluster, a single look cannot wait for a store.
         Map<EpochCheck.Id, EpochCheck> ended = new HashMap<>(checks);
-        ended.replaceAll((_, check) ->
-                check.isComplete()
-                        ? check
-                        : new EpochCheck(
-                                Optional.of(new EpochCheck.Missing(check.error())), "", 0));
+        ended.replaceAll((_, check) -> check.isComplete() ? check : check.asMissing());
         EpochHistory all = new EpochHistory(history().record(), history().places(), ended);
         Optional<Window> present =
                 Optional.ofNullable(histories.get(record.id())).flatMap(table -> table.window(0));
@@ -367,12 +363,8 @@ public final class Inventory {
         if (place.equals(here) && whole.contains(new Pin(moment.table(), moment.atMicros()))) {
             return planned(adopted, State.READY, "");
         }
-        // The record that calls it available may not have reached the archive.
-        boolean isDamaged =
-                place.equals(here) && damageAt(moment.table(), moment.atMicros()).isPresent();
-        if (backup.isCreating() && !isDamaged) {
-            return planned(backup, State.LEFT_OUT, BEING_CREATED);
-        }
+        // The record that calls it available may not have reached the archive. So a backup is
+        // left out as being created only where no damage can explain that its moment is missing.
         if (!place.equals(here)) {
             return switch (history().verdict(moment)) {
                 case Verdict.Whole _ ->
@@ -384,6 +376,11 @@ public final class Inventory {
                                                 place.place(),
                                                 place.cluster(),
                                                 Epoch.digits(place.epoch())));
+                case Verdict.Lost(String cause)
+                        when backup.isCreating()
+                                && cause.endsWith(EpochChecker.NO_MOMENT)
+                                && check.found().orElseThrow().losses().isEmpty() ->
+                        planned(backup, State.LEFT_OUT, BEING_CREATED);
                 case Verdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
                 case Verdict.Unchecked _ ->
                         planned(
@@ -394,6 +391,10 @@ public final class Inventory {
                                         : check.error());
             };
         }
+        Optional<String> damage = damageAt(moment.table(), moment.atMicros());
+        if (backup.isCreating() && damage.isEmpty() && view.damage().isEmpty()) {
+            return planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
         TableHistory history = histories.get(moment.table());
         // A deleted backup loses its pin before the archive hears that its record is gone.
         boolean isDeleted =
@@ -403,10 +404,7 @@ public final class Inventory {
         return isDeleted
                 ? planned(adopted, State.LEFT_OUT, "it was being deleted")
                 : planned(
-                        adopted,
-                        State.LOST,
-                        damageAt(moment.table(), moment.atMicros())
-                                .orElse("the archive lacks some of its items"));
+                        adopted, State.LOST, damage.orElse("the archive lacks some of its items"));
     }
 
     private static OldBackup planned(Backup backup, State state, String detail) {

@@ -514,8 +514,8 @@ class ArchiveModelTest {
         }
 
         private void assertOnlyLiveItemsStay(List<ModelTable> named) throws IOException {
-            // The last tenure holds the pins that it has found for a week.
-            archive.nowMicros += Holds.HELD_MICROS;
+            // The last tenure holds the pins that it has found for a week, and bad objects stay.
+            archive.nowMicros += Sweep.KEPT_MICROS;
             for (int round = 0; round < 3; round++) {
                 archive.nowMicros += TestArchive.DAY;
                 named.forEach(table -> markAll(0, table));

@@ -313,4 +313,31 @@ class CopiesTest {
                         Epoch.digits(second.epochNumber));
         assertThat(chosen(Optional.of(first.epochNumber))).isEqualTo(first.epochNumber);
     }
+
+    @Test
+    void anOldCopyThatIsCompletedLaterIsNoOtherHistory() throws IOException {
+        writeAndCopy(true);
+        String prefix = first.epoch().prefix();
+        Map<String, byte[]> old = takeAway(prefix);
+        old.forEach(store::replace);
+        pass(3, TestArchive.SECOND);
+        Map<String, byte[]> whole = takeAway(prefix);
+        old.forEach(store::replace);
+        startSecond();
+
+        whole.forEach(store::replace);
+        assertThat(chosen(Optional.empty())).isEqualTo(second.epochNumber);
+        second.drainAfter(DAY);
+        assertThat(told(second)).isEmpty();
+        assertThat(chosen(Optional.empty())).isEqualTo(second.epochNumber);
+    }
+
+    private Map<String, byte[]> takeAway(String prefix) throws IOException {
+        Map<String, byte[]> objects = new TreeMap<>();
+        for (String name : store.names(prefix)) {
+            objects.put(name, store.objects.read(name));
+            store.objects.delete(name);
+        }
+        return objects;
+    }
 }

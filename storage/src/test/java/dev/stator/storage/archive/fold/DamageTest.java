@@ -347,4 +347,38 @@ class DamageTest {
         assertThat(check().moments().lostPins()).containsOnlyKeys(early);
         assertThat(restore(late)).hasSize(2);
     }
+
+    @Test
+    void aLogObjectThatStayedBadIsKeptAndFillsItsHoleDaysLater() throws IOException {
+        archive.name(log.table, 35 * DAY, archive.assignment().tables().getFirst().partitions());
+        log.fill(0, 1, 1);
+        String name = archive.upload(0, log.put(0, "a"), log.mark());
+        long moment = archive.nowMicros;
+        archive.upload(0, log.put(0, "b"), log.mark());
+        byte[] bytes = store.objects.read(name);
+        store.replace(name, new byte[bytes.length]);
+        passDays(2);
+        archive.succeed();
+        passDays(2);
+        assertThat(log.window().contains(moment)).isFalse();
+
+        assertThat(store.names(name)).hasSize(1);
+        store.replace(name, bytes);
+        passDays(1);
+        assertThat(log.textsAt(moment)).containsExactly("a");
+        passDays(36);
+        assertThat(store.names(name)).isEmpty();
+    }
+
+    @Test
+    void aSuccessorBelowLevel10NeverCallsALostPinWhole() throws IOException {
+        archive.level = 9;
+        backUp(log, 10, 10);
+        remove(parts().getFirst());
+        check();
+        archive.succeed();
+        while (archive.step()) {
+            assertThat(archive.archivist.status().moments().wholePins()).isEmpty();
+        }
+    }
 }

@@ -3,10 +3,30 @@ package dev.stator.storage.archive.fold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.BackupCodec;
+import dev.stator.core.wire.ClusterRestore;
+import dev.stator.core.wire.Contents;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.ResumingCursor;
 import dev.stator.storage.archive.log.LogObjectName;
@@ -16,6 +36,7 @@ import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.WrongKeyException;
+import dev.stator.storage.archive.old.Inventory;
 import dev.stator.storage.archive.old.OldArchive;
 import dev.stator.storage.archive.old.OldArchives;
 import dev.stator.storage.archive.old.OldSource;
@@ -26,10 +47,14 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An archive is read without its cluster. */
 class OldArchiveTest {
@@ -329,5 +354,95 @@ class OldArchiveTest {
         assertThat(found().cluster()).isEqualTo(TestArchive.CLUSTER);
         assertThatThrownBy(() -> place.find(Optional.empty(), Optional.empty(), ""))
                 .hasMessageContaining("choose one with --cluster");
+    }
+
+    /** Archives the record of a backup that is being created. */
+    private void recordCreating(long epoch, long micros) {
+        TableDescriptor table =
+                new TableDescriptor(
+                        new TableIdentity("123456789012", "songs", songs.table, 0),
+                        TableStatus.ACTIVE,
+                        TableSchema.of(KeySchema.of(new KeyAttribute("p", ScalarType.S))),
+                        TableSettings.of(TableSettings.Billing.onDemand(0)),
+                        List.of());
+        BinaryWriter out = new BinaryWriter();
+        BackupCodec.writeBackup(
+                out,
+                new Backup(
+                        Backup.idOf(1, 1),
+                        "nightly",
+                        Backup.Type.USER,
+                        table,
+                        Contents.NONE,
+                        1,
+                        new Backup.Creating(
+                                Optional.of(new TableMoment(epoch, songs.table, micros)))));
+        Item item =
+                new Item(
+                        new LinkedHashMap<>(Map.of("Backup", new AttributeValue.B(out.toBytes()))));
+        OneGroup system = new OneGroup(archive, 0);
+        var version =
+                new ArchiveRecord.Version(
+                        PlacementKey.of(
+                                new AttributeValue.S("backup"), new AttributeValue.S("nightly")),
+                        archive.nowMicros,
+                        Bytes.wrap(StoredItem.of(item, archive.nowMicros, 1).bytes()));
+        archive.nowMicros += TestArchive.SECOND;
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(system.group, system.table, ++system.lsn, List.of(version)),
+                system.mark());
+        archive.drain();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, sound, READY",
+        "false, altered, LOST",
+        "false, missing, LOST",
+        "false, unreached, LEFT_OUT",
+        "true, sound, READY",
+        "true, altered, LOST",
+        "true, missing, LOST",
+        "true, unreached, LEFT_OUT"
+    })
+    void aBackupWhoseRecordLagsIsJudgedByItsObjects(
+            boolean isInEarlierEpoch, String part, ClusterRestore.State expected)
+            throws IOException {
+        long micros = fold(1, "one") + (part.equals("unreached") ? TestArchive.DAY : 0);
+        long epoch = archive.epochNumber;
+        String name = names("/layers/").getFirst();
+        archive.pins.add(new Pin(songs.table, micros));
+        archive.drain();
+        if (isInEarlierEpoch) {
+            archive.epochNumber++;
+            archive.succeed();
+        }
+        recordCreating(epoch, micros);
+        if (part.equals("altered")) {
+            alter(name);
+        } else if (part.equals("missing")) {
+            objects.delete(name);
+        }
+
+        try (OldArchive old = open();
+                OldArchives archives =
+                        new OldArchives(
+                                _ -> place,
+                                TestArchive.CLUSTER,
+                                MEMORY_BYTES,
+                                () -> archive.nowMicros,
+                                () -> {})) {
+            var orders = new Inventory(read(old), MEMORY_BYTES, Map.of()).orders(List.of());
+            for (int steps = 0;
+                    !archives.check(orders, 0).values().stream().allMatch(EpochCheck::isComplete);
+                    steps++) {
+                assertThat(steps).isLessThan(STEPS_MAX);
+                archives.checks().step();
+            }
+            assertThat(new Inventory(read(old), MEMORY_BYTES, archives.check(orders, 0)).backups())
+                    .extracting(backup -> backup.entry().state())
+                    .containsExactly(expected);
+        }
     }
 }

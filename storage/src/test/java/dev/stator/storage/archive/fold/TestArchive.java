@@ -49,6 +49,8 @@ final class TestArchive {
     boolean isConfirmed = true;
     long checkDemand;
     long inheritedMillis;
+    long doubtedMillis;
+    long createdMillis;
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
@@ -77,7 +79,10 @@ final class TestArchive {
     }
 
     void name(TableId table, long retentionMicros, List<Partition> partitions) {
-        tables.put(table, new ArchiveAssignment.Table(table, retentionMicros / 1000, partitions));
+        tables.put(
+                table,
+                new ArchiveAssignment.Table(
+                        table, createdMillis, retentionMicros / 1000, partitions));
     }
 
     /** Uploads a log object with a block for each list, and vouches for it. */
@@ -112,7 +117,13 @@ final class TestArchive {
             vouched.add(new Vouched(node(node), uploads.get(node)));
         }
         return new ArchiveAssignment(
-                new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed, inheritedMillis),
+                new Claim(
+                        epochNumber,
+                        tokens.getLast(),
+                        tokens,
+                        isConfirmed,
+                        inheritedMillis,
+                        doubtedMillis),
                 vouched,
                 List.copyOf(tables.values()),
                 pins,

@@ -11,6 +11,7 @@ import dev.stator.core.format.ArchiveRecord.Mark;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveStatus.Finding;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.FeatureLevel;
@@ -21,10 +22,12 @@ import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the archive gives and refuses after a clock was wrong. */
@@ -329,5 +332,107 @@ class WrongClocksTest {
         assertThat(clock.micros()).isEqualTo(YEAR + 2 * DAY);
         clock.tick(50 * YEAR + 36 * DAY, 35 * DAY);
         assertThat(clock.micros()).isEqualTo(50 * YEAR);
+    }
+
+    private Mark markOf(OneGroup other) {
+        return new Mark(
+                other.group,
+                other.table,
+                other.lsn,
+                KeyRange.ALL,
+                archive.nowMicros,
+                0,
+                new Dating(archive.nowMicros, Doubt.NONE));
+    }
+
+    private OneGroup system() {
+        OneGroup system = new OneGroup(archive, 0);
+        write(system);
+        return system;
+    }
+
+    private void write(OneGroup other) {
+        archive.upload(0, other.put(1, "record"), markOf(other));
+        archive.drain();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 0", "120, 60", "3600, 0", "3600, 700", "3600, 1800", "31536000, 1800"})
+    void aTableThatIsCreatedWhileTheClockIsBehindGivesNoMomentBeforeItsReturn(
+            long behindSeconds, int lastsSeconds) throws IOException {
+        OneGroup system = system();
+        List<Long> wrong = new ArrayList<>(List.of(archive.nowMicros));
+        archive.jump(-behindSeconds * SECOND);
+        write(system);
+        wrong.add(fold(log.put(1, "behind")));
+        for (int passed = 0; passed < lastsSeconds; passed += 30) {
+            archive.nowMicros += 29 * SECOND;
+            write(system);
+            wrong.add(fold());
+        }
+        archive.jump(behindSeconds * SECOND);
+        archive.succeed();
+        write(system);
+        long after = fold(log.put(2, "b"));
+
+        wrong.forEach(this::assertRefused);
+        assertThat(log.textsAt(after)).containsExactly("behind", "b");
+    }
+
+    @Test
+    void aTableWhoseFirstLeaderAloneIsBehindGivesNoMomentBeforeTheNextMark() throws IOException {
+        long created = archive.nowMicros;
+        archive.createdMillis = created / 1000;
+        log.name();
+        long after = fold(putOffBy(-HOUR, 1, "behind"));
+
+        assertRefused(created);
+        assertThat(log.textsAt(after)).containsExactly("behind");
+    }
+
+    @Test
+    void anIdleTableRefusesWhatABelievedClockHasShownOnceItReturns() {
+        fold(log.put(1, "a"));
+        for (int minute = 0; minute < 90; minute++) {
+            archive.nowMicros += 59 * SECOND;
+            fold();
+        }
+        OneGroup system = system();
+        archive.jump(-HOUR);
+        fold();
+        archive.nowMicros += RetentionClock.BEHIND_MICROS_MAX;
+        write(system);
+        fold();
+        long shown = fold(log.put(1, "later"));
+        archive.jump(HOUR);
+        write(system);
+        fold();
+
+        assertRefused(shown);
+    }
+
+    @Test
+    void theBasesOfANewEpochGiveNoMomentThatTheSystemGroupDoubts() throws IOException {
+        log.lsn = 7;
+        Entry behind = putOffBy(-YEAR, 1, "a");
+        archive.doubtedMillis = archive.nowMicros / 1000;
+        long after = fold(log.base(behind));
+
+        assertRefused(after - SECOND);
+        assertThat(log.textsAt(after)).containsExactly("a");
+    }
+
+    @Test
+    void aLaterBaseWithTheTimestampsOfAJumpTakesNoMomentSinceItsCorrection() throws IOException {
+        fold(log.put(1, "a"));
+        Entry ahead = putOffBy(HOUR, 1, "ahead");
+        long corrected = fold(ahead);
+        archive.nowMicros += 30 * SECOND;
+        fold();
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        archive.drain();
+        fold(log.base(ahead));
+
+        assertThat(log.textsAt(corrected + SECOND)).containsExactly("ahead");
     }
 }

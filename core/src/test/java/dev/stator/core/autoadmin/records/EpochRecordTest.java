@@ -1,0 +1,58 @@
+package dev.stator.core.autoadmin.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.table.TableId;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of the attribute that feature level 10 adds never change. */
+class EpochRecordTest {
+    private static final String HISTORY =
+            """
+            046865726503000000000000000400000000000000050100000000000000060000000000000007000000
+            00000000080105746865726509000000000000000a000000000000000b04676f6e65010c010d010e0000
+            00000000000f000000000000001003626164000000000000001100000000000000120100000000000000
+            13
+            """;
+
+    private final EpochRecord plain = EpochRecord.NONE.begunBy(1, 2, "why");
+
+    @Test
+    void theHistoryHasItsBytes() {
+        EarlierEpoch earlier =
+                new EarlierEpoch(
+                        6,
+                        7,
+                        8,
+                        true,
+                        new Seen("there", 9, 10, 11),
+                        new EarlierEpoch.Damage(
+                                "gone", List.of(new TableId(12)), List.of(new TableId(13))));
+        EpochRecord record =
+                plain.with(
+                        new Seen("here", 3, 4, 5),
+                        List.of(earlier),
+                        List.of(new Loss(new TableId(14), 15, 16, "bad")),
+                        new ClockReadings(17, 18, true, 19));
+        Item item = EpochRecord.FORMAT.encode().apply(record, "write");
+
+        assertThat(item.get("History"))
+                .isInstanceOfSatisfying(
+                        AttributeValue.B.class,
+                        stored ->
+                                assertThat(HexFormat.of().formatHex(stored.value().unsafeArray()))
+                                        .isEqualTo(HISTORY.replace("\n", "")));
+        assertThat(EpochRecord.decode(item)).isEqualTo(record);
+    }
+
+    @Test
+    void aRecordBelowTheLevelHasNone() {
+        assertThat(EpochRecord.FORMAT.encode().apply(plain, "write").get("History")).isNull();
+    }
+}
