@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
  * How much of its log a leader keeps, in memory and so on the disks of all members.
  *
  * <p>What two storage replicas have flushed may go: then it can be lost with one more disk and
- * nothing is missing. A member that lags holds it back until the log is too large, or the node has
- * no room for so many logs. Then the member is left behind, and needs a snapshot.
+ * nothing is missing. One of them must be able to lead, since only a leader sends snapshots. A
+ * member that lags holds it back until the log is too large, or the node has no room for so many
+ * logs. Then the member is left behind, and needs a snapshot.
  *
  * <p>While it gets one, and until it has caught up from there, the log above the snapshot stays: or
  * the next snapshot would be due when this one arrives. Nor is anything cut while this leader's is
@@ -138,14 +139,18 @@ final class LogRetention {
         long highest = acceptor.flushedLsn();
         long second = 0;
         int storing = 1;
+        long byElectable = highest;
         for (Progress follower : followers) {
             if (follower.storesItems) {
                 storing++;
                 long flushed = follower.flushedLsn;
                 second = Math.max(second, Math.min(highest, flushed));
                 highest = Math.max(highest, flushed);
+                if (acceptor.log().configuration().mayLead(follower.node)) {
+                    byElectable = Math.max(byElectable, flushed);
+                }
             }
         }
-        return storing == 1 ? highest : second;
+        return storing == 1 ? highest : Math.min(second, byElectable);
     }
 }

@@ -38,6 +38,12 @@ class RoleMixturesTest {
         assertThat(committed).isGreaterThan(SEEDS * 30L);
     }
 
+    /** Two absent members flush more than the only one that may lead, which then crashes. */
+    @Test
+    void theLogIsKeptForTheOnlyMemberThatMayLead() {
+        assertThat(new History(7_000_028, new Mixture(1, 1, 2)).run()).isPositive();
+    }
+
     private static GroupCluster servingCluster() {
         GroupCluster cluster = new GroupCluster(2, 2, 1, Timing.DEFAULT);
         cluster.runFor(600 * MILLIS);
