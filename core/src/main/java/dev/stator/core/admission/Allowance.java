@@ -8,7 +8,9 @@ import dev.stator.core.wire.TokenMessage.Terms;
 import dev.stator.core.wire.TokenMessage.Usage;
 import dev.stator.core.wire.TokenMessage.Want;
 import dev.stator.model.error.ThrottlingReason.Limit;
+import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.Throughput;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +107,18 @@ public final class Allowance {
     private double waitingUnits;
 
     /** Names the bucket and says what it is like at present. */
-    public record Subject(TableDescriptor table, BucketId bucket, RateLimit limit) {}
+    public record Subject(TableDescriptor table, BucketId bucket, RateLimit limit) {
+        public static Subject of(Throttling throttling, TableDescriptor table, BucketId bucket) {
+            Throughput throughput = table.settings().billing().throughput();
+            for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+                if (index.placement().id().equals(bucket.owner())) {
+                    throughput = index.throughput();
+                }
+            }
+            return new Subject(
+                    table, bucket, RateLimit.of(throttling, table, throughput, bucket.access()));
+        }
+    }
 
     /**
      * @param ageMillis of the table, which has no more unused capacity than it has had time for
@@ -122,7 +135,7 @@ public final class Allowance {
         this.pausedUntilNanos = nowNanos;
     }
 
-    Subject subject() {
+    public Subject subject() {
         return subject;
     }
 
@@ -135,6 +148,15 @@ public final class Allowance {
         subject = present;
         if (changes && lastShare != null) {
             lastShare.resize(sharedRate(), Math.max(1, sharedRate()), nowNanos);
+        }
+    }
+
+    /** Takes a limit that has changed without a request. GAC believes only an allowance in use. */
+    public void follow(Subject present, long nowNanos) {
+        if (!present.limit().equals(limit()) && present.limit().unitsPerSecond() > 0) {
+            become(present, nowNanos);
+            usedAtNanos = nowNanos;
+            claim();
         }
     }
 
@@ -232,7 +254,7 @@ public final class Allowance {
         return pausedUntilNanos - nowNanos > 0;
     }
 
-    private boolean isIdle(long nowNanos) {
+    boolean isIdle(long nowNanos) {
         return nowNanos - usedAtNanos >= Allowances.REFRESH_NANOS && waiting.isEmpty();
     }
 

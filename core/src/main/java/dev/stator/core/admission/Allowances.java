@@ -49,6 +49,7 @@ public final class Allowances {
     /** At the bound the least recently used allowance is dropped, and its tokens count as spent. */
     static final int ALLOWANCES_MAX = 50_000;
 
+    private static final int LOOK_UPS_MAX = 1_024;
     private static final int UNUSED_SEED_BITS = 24;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -59,6 +60,7 @@ public final class Allowances {
     private final Agenda agenda;
     private final Consumer<Envelope> send;
     private final ObjDoubleConsumer<Subject> told;
+    private final Consumer<Allowance> lookUp;
     private final SequencedMap<BucketId, Allowance> allowances =
             new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, Ask> asks = new LinkedHashMap<>();
@@ -74,6 +76,7 @@ public final class Allowances {
 
     /**
      * @param told gets the units that a bucket holds, each time that GAC tells them
+     * @param lookUp gets each idle allowance with every refresh, to find its present limit
      * @param seed differs between runs, so that a late answer to an earlier run is not taken
      */
     public Allowances(
@@ -81,7 +84,9 @@ public final class Allowances {
             Agenda agenda,
             Consumer<Envelope> send,
             ObjDoubleConsumer<Subject> told,
+            Consumer<Allowance> lookUp,
             long seed) {
+        this.lookUp = lookUp;
         this.self = self;
         this.told = told;
         this.agenda = agenda;
@@ -122,6 +127,10 @@ public final class Allowances {
         long now = agenda.nowNanos();
         allowances.values().removeIf(allowance -> allowance.isForgettable(now));
         allowances.values().forEach(allowance -> allowance.refresh(now));
+        allowances.sequencedValues().reversed().stream()
+                .filter(it -> it.isIdle(now))
+                .limit(LOOK_UPS_MAX)
+                .forEach(lookUp);
         isRefreshing = !allowances.isEmpty();
         if (isRefreshing) {
             agenda.after(REFRESH_NANOS, this::refresh);

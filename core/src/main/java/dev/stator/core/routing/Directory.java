@@ -48,7 +48,7 @@ final class Directory {
         void found(Optional<T> known);
 
         /** No MemDS node could answer. */
-        void unavailable();
+        default void unavailable() {}
     }
 
     private record TableKey(String accountId, String tableName) {}

@@ -10,6 +10,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
@@ -53,8 +54,24 @@ final class RouterCore {
         reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
         writes = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
         directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
-        allowances = new Allowances(place.address(), agenda, this::send, this::burstTold, seed);
+        allowances =
+                new Allowances(
+                        place.address(), agenda, this::send, this::burstTold, this::lookUp, seed);
         allowances.become(place.nodes());
+    }
+
+    private void lookUp(Allowance idle) {
+        TableDescriptor known = idle.subject().table();
+        var bucket = idle.subject().bucket();
+        directory.findTable(
+                known.accountId(),
+                known.name(),
+                table ->
+                        table.filter(it ->
+                                        it.partitionsByOwner().containsKey(bucket.owner())
+                                                && directory.isSureOf(it))
+                                .map(it -> Allowance.Subject.of(throttling(), it, bucket))
+                                .ifPresent(present -> idle.follow(present, nowNanos())));
     }
 
     private void burstTold(Allowance.Subject of, double units) {

@@ -12,7 +12,6 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.model.table.Throughput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,19 +112,11 @@ final class Toll {
             return part;
         }
         Throttling throttling = core.throttling();
-        Throughput throughput = table.settings().billing().throughput();
-        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-            if (index.placement().id().equals(bucket.owner())) {
-                throughput = index.throughput();
-            }
-        }
-        RateLimit limit = RateLimit.of(throttling, table, throughput, bucket.access());
+        Allowance.Subject subject = Allowance.Subject.of(throttling, table, bucket);
+        RateLimit limit = subject.limit();
         long ageMillis = wallMillis - table.identity().createdAtMillis();
         Allowance allowance =
-                limit.unitsPerSecond() == 0
-                        ? null
-                        : core.allowances()
-                                .of(new Allowance.Subject(table, bucket, limit), ageMillis);
+                limit.unitsPerSecond() == 0 ? null : core.allowances().of(subject, ageMillis);
         boolean isEnforced = throttling.modeOf(table) == ThrottlingMode.PROVISIONED;
         part = new Part(table, bucket, limit, isEnforced, allowance);
         parts.add(part);

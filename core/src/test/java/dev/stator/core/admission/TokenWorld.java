@@ -84,6 +84,7 @@ final class TokenWorld {
                             }
                         },
                         (_, units) -> toldUnits = units,
+                        _ -> {},
                         random.nextLong());
         routers[router] = run[0];
         run[0].become(SampleTables.NODES);

@@ -118,6 +118,26 @@ class TollTest extends RouterFixture {
     }
 
     @Test
+    void gacHearsOfAChangedProvisionWithoutARequest() {
+        served(1, WRITE);
+        for (long units : new long[] {2_000, 20}) {
+            cluster.advance(10_000);
+            cluster.sent.clear();
+            for (int i = 0; i < 21; i++) {
+                cluster.tables(new TableEntry(provisioned(5, units), 3_000 - units, List.of()));
+                cluster.advance(100);
+            }
+
+            assertThat(cluster.sent)
+                    .anyMatch(sent ->
+                            sent.message() instanceof TokenMessage.AskTokens(var _, var claims)
+                                    && !claims.getFirst().isIdle()
+                                    && claims.getFirst().terms().unitsPerSecond()
+                                            == (double) units);
+        }
+    }
+
+    @Test
     void whereThrottlingIsOffGacHearsNothing() {
         throttle(ThrottlingMode.OFF);
 
