@@ -19,7 +19,7 @@ public sealed interface SplitMessage extends Message {
         CALM,
         /** It is hot, and both parts would get requests. */
         SPLIT_FOR_HEAT,
-        /** Nearly all requests are for one key, or one item collection that cannot be split. */
+        /** One item or item collection has the load. A split can only take its neighbours away. */
         HOT_KEY,
         /** The requests move along the keys: one part would get all of them. */
         SEQUENTIAL,
@@ -29,7 +29,7 @@ public sealed interface SplitMessage extends Message {
     /**
      * What one replica has served lately, and what follows from that.
      *
-     * @param key where to split, if the verdict says so
+     * @param key where to split, if a split is wanted
      */
     record Finding(
             GroupId group,

@@ -99,7 +99,7 @@ public final class ItemCollection {
     /**
      * The first key that does not begin with the given bytes and is greater; null if there is none.
      */
-    private static @Nullable PlacementKey end(byte[] start) {
+    static @Nullable PlacementKey end(byte[] start) {
         int last = start.length - 1;
         while (last >= 0 && start[last] == (byte) 0xFF) {
             last--;

@@ -1,5 +1,6 @@
 package dev.stator.model.key;
 
+import dev.stator.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,13 @@ public record KeyRange(PlacementKey from, @Nullable PlacementKey to) {
         if (to != null && from.compareTo(to) > 0) {
             throw new IllegalArgumentException("a range ends before it begins");
         }
+    }
+
+    /** Returns the keys that begin with a key's first bytes, or with all of a shorter key. */
+    public static KeyRange sharing(PlacementKey key, int bytes) {
+        Bytes start =
+                Bytes.copyOf(key.bytes().unsafeArray(), 0, Math.min(bytes, key.bytes().size()));
+        return new KeyRange(new PlacementKey(start), ItemCollection.end(start.unsafeArray()));
     }
 
     public boolean isEmpty() {

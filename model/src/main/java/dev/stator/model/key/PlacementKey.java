@@ -27,7 +27,7 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
     /** The first of all keys: where the first partition of a table begins. */
     public static final PlacementKey FIRST = new PlacementKey(Bytes.EMPTY);
 
-    static final int HASH_BYTES = Long.BYTES;
+    public static final int HASH_BYTES = Long.BYTES;
 
     /** The key of an item in a table without a sort key. */
     public static PlacementKey of(AttributeValue partitionKey) {

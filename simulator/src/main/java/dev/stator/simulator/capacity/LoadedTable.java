@@ -3,9 +3,7 @@ package dev.stator.simulator.capacity;
 import dev.stator.core.admission.GacRing;
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.admission.ThrottlingErrors;
-import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.AttributeDefinition;
@@ -22,7 +20,6 @@ import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
@@ -38,18 +35,14 @@ import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
-import dev.stator.replication.Limits;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.MessageKind;
-import dev.stator.simulator.cluster.NetworkConditions;
-import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.UsualConditions;
-import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
@@ -74,22 +67,6 @@ final class LoadedTable {
     /** Leaves room for the key and the names in the last unit of an item. */
     private static final int SPARE_BYTES = 100;
 
-    private static final UsualConditions CALM =
-            new UsualConditions(
-                    new NodeConditions(
-                            Latency.micros(200, 2_000),
-                            Latency.micros(20, 500),
-                            Latency.micros(5, 300),
-                            Latency.micros(300_000, 4_000_000),
-                            64 << 20),
-                    NetworkConditions.calm(Latency.micros(100, 1_000)),
-                    Limits.DEFAULT,
-                    false,
-                    false,
-                    StreamPeriods.DEFAULT.shardMillis(),
-                    FeatureLevel.HIGHEST,
-                    SplitLimits.DEFAULT);
-
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
@@ -111,7 +88,13 @@ final class LoadedTable {
                 new SimulatedCluster(
                         simulation,
                         new SimulatedCluster.Setup(
-                                nodes, 0, false, 1, Timing.DEFAULT, CALM, PlantedBug.NONE),
+                                nodes,
+                                0,
+                                false,
+                                1,
+                                Timing.DEFAULT,
+                                UsualConditions.CALM,
+                                PlantedBug.NONE),
                         new NoFailures());
         random = simulation.split();
         routers = cluster.nodes().subList(0, routerCount);
@@ -140,7 +123,7 @@ final class LoadedTable {
                                 new ThroughputSettings(
                                         provision, Optional.empty(), Optional.empty()))
                         .build();
-        routers.getFirst().request(new Write(0), create);
+        routers.getFirst().request(new Write(0, false), create);
         simulation.runUntil(
                 () ->
                         cluster.findTable(NAME)
@@ -203,6 +186,12 @@ final class LoadedTable {
                         .toList();
     }
 
+    /** This part of the writes goes to the given keys, the rest to the others. */
+    void heat(List<String> keys, double part) {
+        hotKeys = keys;
+        hotPart = part;
+    }
+
     /** Returns the GAC nodes in the order in which routers try them for the table. */
     List<SimulatedNode> gacNodes() {
         return new GacRing(cluster.nodes().stream().map(SimulatedNode::place).toList())
@@ -233,7 +222,8 @@ final class LoadedTable {
     }
 
     private void write() {
-        Item item = Item.of(Map.of(KEY, new AttributeValue.S(nextKey()), "padding", padding));
+        String key = nextKey();
+        Item item = Item.of(Map.of(KEY, new AttributeValue.S(key), "padding", padding));
         ApiRequest put =
                 new PutItemRequest(
                         NAME,
@@ -244,7 +234,7 @@ final class LoadedTable {
                                 ReturnValue.NONE,
                                 ReturnConsumedCapacity.NONE,
                                 ReturnItemCollectionMetrics.NONE));
-        Write write = new Write(unitsEach);
+        Write write = new Write(unitsEach, hotKeys.contains(key));
         outcomes.at(now()).offered += unitsEach;
         if (!nextRouter().request(write, put)) {
             write.lost();
@@ -273,9 +263,11 @@ final class LoadedTable {
 
     private final class Write implements ClientCall {
         private final int units;
+        private final boolean isHot;
         private final long sentAtNanos = simulation.nowNanos();
 
-        Write(int units) {
+        Write(int units, boolean isHot) {
+            this.isHot = isHot;
             this.units = units;
         }
 
@@ -290,6 +282,7 @@ final class LoadedTable {
                 lost();
             } else {
                 outcomes.at(now()).throttled += units;
+                outcomes.at(now()).throttledOfOthers += isHot ? 0 : units;
             }
         }
 

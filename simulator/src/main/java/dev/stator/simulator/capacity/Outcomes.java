@@ -11,6 +11,7 @@ final class Outcomes {
         double offered;
         double served;
         double throttled;
+        double throttledOfOthers;
         double failed;
         long slowestNanos;
     }

@@ -6,8 +6,11 @@ import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.simulator.capacity.CapacityTrial.Figure;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Short runs; {@code stator-simulator capacity} makes the long ones. */
 class CapacityTest {
@@ -55,6 +58,46 @@ class CapacityTest {
         assertThat(table.table().partitions()).hasSizeGreaterThan(partitions);
         assertThat(Arrays.stream(table.outcomes().series(42, 50, it -> it.throttled)).sum())
                 .isLessThan(10);
+    }
+
+    private static LoadedTable onePartitionOfTenUnits() {
+        LoadedTable table =
+                new LoadedTable(
+                        SEED,
+                        3,
+                        ThrottlingSetting.DEFAULT.withPartitionCaps(
+                                new ProvisionedThroughput(3_000, 10)));
+        table.create(Optional.of(new ProvisionedThroughput(1, 1_000)));
+        table.cluster().splitUpTo(100);
+        return table;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,45", "3,85"})
+    void theNeighboursOfHotKeysAreSoonNotThrottled(int keys, int seconds) {
+        LoadedTable table = onePartitionOfTenUnits();
+        double units = 20.0 * keys + 3;
+        table.heat(List.of("a", "b", "c").subList(0, keys), 1 - 3 / units);
+        table.offer(units, seconds + 30);
+
+        assertThat(Arrays.stream(table.outcomes().series(0, 20, it -> it.throttledOfOthers)).sum())
+                .isGreaterThan(10);
+        assertThat(table.outcomes().series(seconds, table.now(), it -> it.throttledOfOthers))
+                .containsOnly(0);
+        assertThat(table.outcomes().series(0, table.now(), it -> it.failed)).containsOnly(0);
+        assertThat(table.table().partitions()).hasSizeLessThanOrEqualTo(2 * keys + 1);
+    }
+
+    @Test
+    void aHotKeyThatMovesOnGetsNoPartition() {
+        LoadedTable table = onePartitionOfTenUnits();
+        for (int key = 0; key < 6; key++) {
+            table.heat(List.of("hot" + key), 0.9);
+            table.offer(22, 10);
+        }
+
+        assertThat(table.table().partitions())
+                .allMatch(it -> it.range().from().isBetweenCollections());
     }
 
     @Test

@@ -33,6 +33,9 @@ final class SplitSelector {
     /** The most partitions of all indexes of a table. One log entry has to name them all. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
 
+    /** Limits the splits for hot keys, each of which leaves a bound of a whole hash or more. */
+    static final int LONG_BOUNDS_MAX = 128;
+
     private final AdminContext context;
 
     SplitSelector(AdminContext context) {
@@ -40,11 +43,22 @@ final class SplitSelector {
     }
 
     Optional<Wish> of(Finding finding) {
+        boolean isolates = finding.verdict() == Verdict.HOT_KEY;
         String reason = finding.verdict() == Verdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
         return context.tables()
                 .tableOf(finding.group())
+                .filter(table -> !isolates || longBounds(table, finding.group()) < LONG_BOUNDS_MAX)
                 .flatMap(table ->
                         finding.key().map(key -> new Wish(table, finding.group(), key, reason)));
+    }
+
+    private long longBounds(TableId table, GroupId group) {
+        return context.tables().find(table).stream()
+                .flatMap(record -> record.table().partitionsByOwner().values().stream())
+                .filter(all -> all.stream().anyMatch(it -> it.groupId() == group.value()))
+                .flatMap(List::stream)
+                .filter(it -> it.range().from().bytes().size() >= PlacementKey.HASH_BYTES)
+                .count();
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,14 @@ final class Heat {
 
     private Verdict verdict = Verdict.CALM;
 
+    /** Null except from a call above the cap until the end of a window without one. */
+    private @Nullable HotKeys hotKeys;
+
+    private boolean wasOverCap;
+
+    /** Whether the previous window asked for a split beside a hot key. */
+    private boolean hasAskedToIsolate;
+
     Heat(ReplicaDescriptor partition, long nowNanos) {
         this.partition = partition;
         this.beganNanos = nowNanos;
@@ -73,6 +82,17 @@ final class Heat {
             writeCapSeconds += capSeconds;
         } else {
             readCapSeconds += capSeconds;
+        }
+    }
+
+    /** Counts the same units for the call's key, while the replica is above its cap. */
+    void offerKey(ReplicaCaps.Examined call, double capSeconds, boolean isOverCap, long nowNanos) {
+        wasOverCap |= isOverCap;
+        if (hotKeys == null && isOverCap) {
+            hotKeys = new HotKeys(call.key(), partition.localSchema().isPresent());
+        }
+        if (hotKeys != null) {
+            hotKeys.offer(call, capSeconds, nowNanos);
         }
     }
 
@@ -103,7 +123,7 @@ final class Heat {
     }
 
     /** Returns the finding of the current window, and begins the next one. */
-    Finding endWindow(SplitLimits limits, long nowNanos) {
+    Finding endWindow(SplitLimits limits, KeyRange range, long nowNanos) {
         double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean isHot =
                 (writes + reads / (double) Finding.WRITE_WEIGHT) / seconds
@@ -120,13 +140,25 @@ final class Heat {
         } else {
             verdict = divides(tried, sorted) ? Verdict.SPLIT_FOR_HEAT : Verdict.SEQUENTIAL;
         }
+        Optional<PlacementKey> bound =
+                Optional.ofNullable(verdict == Verdict.SPLIT_FOR_HEAT ? candidate : null);
+        hotKeys = wasOverCap ? hotKeys : null;
+        Optional<PlacementKey> beside =
+                Optional.ofNullable(hotKeys).flatMap(keys -> keys.splitPoint(range, nowNanos));
+        // The two kinds of split take turns, since auto-admin limits those for hot keys.
+        hasAskedToIsolate = beside.isPresent() && !(hasAskedToIsolate && bound.isPresent());
+        if (hasAskedToIsolate) {
+            verdict = Verdict.HOT_KEY;
+            bound = beside;
+        }
         Finding finding =
                 new Finding(
                         partition.group(),
                         Math.round(reads / seconds),
                         Math.round(writes / seconds),
                         verdict,
-                        Optional.ofNullable(verdict == Verdict.SPLIT_FOR_HEAT ? candidate : null));
+                        bound);
+        wasOverCap = false;
         beganNanos = nowNanos;
         reads = 0;
         writes = 0;

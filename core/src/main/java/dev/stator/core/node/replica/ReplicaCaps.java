@@ -82,6 +82,9 @@ final class ReplicaCaps {
         Charge cost = call.isThrottled() ? call.least() : Charge.of(call.request(), response);
         if (call.isEnforced()) {
             heat.offer(buckets.secondsOf(cost), call.writes());
+            boolean isOverCap =
+                    call.isThrottled() || buckets.debtMillis(call.least().access(), nowNanos) > 0;
+            heat.offerKey(call, buckets.secondsOf(cost), isOverCap, nowNanos);
         }
         if (call.verdict() == Verdict.ADMIT) {
             buckets.settle(call.least(), cost, nowNanos);

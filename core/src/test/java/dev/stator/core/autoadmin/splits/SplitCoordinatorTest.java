@@ -56,6 +56,38 @@ class SplitCoordinatorTest {
         return split;
     }
 
+    @Test
+    void splitsForHotKeysEndAtABoundAndOthersGoOn() {
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new CreateTable(wanted("orders")));
+        long hash = 1_000;
+        while (hash > 800 && splitsFirstPartition(Verdict.HOT_KEY, hash)) {
+            hash--;
+        }
+
+        assertThat(record().table().partitions()).hasSize(SplitSelector.LONG_BOUNDS_MAX + 1);
+        assertThat(splitsFirstPartition(Verdict.SPLIT_FOR_HEAT, hash)).isTrue();
+    }
+
+    private boolean splitsFirstPartition(Verdict verdict, long hash) {
+        GroupId parent = new GroupId(record().table().partitions().getFirst().groupId());
+        tell(
+                new FindingsTold(
+                        List.of(
+                                new Finding(
+                                        parent,
+                                        0,
+                                        0,
+                                        verdict,
+                                        Optional.of(PlacementKey.atHash(hash))))));
+        world.run(600);
+        List<PlannedSplit> planned = record().splits();
+        planned.forEach(split -> tell(new SplitDecided(parent, split.child(), 9, "")));
+        world.run(100);
+        return !planned.isEmpty();
+    }
+
     private void tell(Message message) {
         world.transmit(new Envelope(Address.storage(NODE_A), Address.admin(NODE_A), message));
     }

@@ -7,6 +7,7 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,7 +37,7 @@ class HeatTest {
             heat.count(keys.apply(number++), true);
         }
         nowNanos += SECOND;
-        Finding finding = heat.endWindow(LIMITS, nowNanos);
+        Finding finding = heat.endWindow(LIMITS, KeyRange.ALL, nowNanos);
         return windows == 1 ? finding : windows(windows - 1, writes, keys);
     }
 
