@@ -1,5 +1,6 @@
 package dev.stator.interchange;
 
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.KeySchema;
@@ -17,7 +18,7 @@ public sealed interface Change {
      */
     default void check(KeySchema key) {
         switch (this) {
-            case Put(Item item) -> {
+            case Put(Item item, var _) -> {
                 OtherDocuments.check(item, key.partitionKey().name());
                 key.validateItem(item);
                 ValueRules.checkSize(item);
@@ -25,12 +26,17 @@ public sealed interface Change {
                     throw ApiException.validation(
                             "Nested deeper than " + ValueRules.MAX_LEVELS + " levels");
                 }
+                ValueRules.checkNames(new AttributeValue.M(item.attributes()));
             }
             case Delete(Item attributes) -> key.validateKey(attributes);
         }
     }
 
-    record Put(Item attributes) implements Change {}
+    record Put(Item attributes, boolean isIncremental) implements Change {
+        public Put(Item attributes) {
+            this(attributes, false);
+        }
+    }
 
     record Delete(Item attributes) implements Change {}
 }

@@ -264,6 +264,40 @@ class BucketTransferTest {
     }
 
     @Test
+    void leadingAndRepeatedSlashesAreLeftOutOfKeys() {
+        ExportDescription export = export(request -> request.s3Prefix("/a//b"));
+        assertThat(export.s3Prefix()).isEqualTo("/a//b");
+        assertThat(export.exportManifest()).startsWith("a/b/AWSDynamoDB/");
+
+        String data = "/" + export.exportManifest().replace("manifest-summary.json", "data/");
+        run(importOf("slashes", data).inputCompressionType("GZIP"));
+        assertThat(itemsOf("slashes")).isEqualTo(items);
+        assertThat(run(importOf("no-slashes", "/nothing")).failureCode()).isEqualTo("S3Error");
+    }
+
+    @Test
+    void anImportIsDescribedAsByTheService() {
+        ImportTableRequest.Builder request =
+                importOf("described", "nothing").clientToken("described");
+        request.tableCreationParameters(
+                request.build().tableCreationParameters().toBuilder()
+                        .sseSpecification(
+                                it -> it.enabled(true).sseType("KMS").kmsMasterKeyId("alias/mine"))
+                        .build());
+
+        assertThat(
+                        client.importTable(request.build())
+                                .importTableDescription()
+                                .processedSizeBytes())
+                .isNull();
+        ImportTableDescription ended = run(request);
+        assertThat(ended.processedSizeBytes()).isZero();
+        assertThat(ended.s3BucketSource().s3BucketOwner()).isEqualTo("123456789012");
+        assertThat(ended.tableCreationParameters().sseSpecification().kmsMasterKeyId())
+                .isEqualTo("alias/mine");
+    }
+
+    @Test
     void aTokenNamesOneExportAndListsHavePages() {
         ExportDescription first = export(request -> request.clientToken("once"));
         ExportDescription failed = export(request -> request.s3Bucket("missing"));

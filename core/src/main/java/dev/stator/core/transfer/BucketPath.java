@@ -19,9 +19,20 @@ public record BucketPath(String bucket, Optional<String> owner, Optional<String>
                         .noneMatch(part -> part.isEmpty() || part.equals(".") || part.equals(".."));
     }
 
+    /**
+     * Returns the prefix without leading and repeated slashes, which folders and MinIO cannot have.
+     */
+    public String keyPrefix() {
+        return prefix.orElse("").replaceAll("(?<![^/])/", "");
+    }
+
+    public boolean hasSpareSlashes() {
+        return !keyPrefix().equals(prefix.orElse(""));
+    }
+
     /** Returns the prefix as a folder: empty, or with a slash at its end. */
     public String folder() {
-        String given = prefix.orElse("");
+        String given = keyPrefix();
         return given.isEmpty() || given.endsWith("/") ? given : given + "/";
     }
 

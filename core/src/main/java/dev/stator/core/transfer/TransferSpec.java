@@ -14,6 +14,11 @@ public sealed interface TransferSpec {
         return this instanceof Export ? Kind.EXPORT : Kind.IMPORT;
     }
 
+    /** Returns the parameters that feature level 9 knows. */
+    default TransferSpec withoutTableKey() {
+        return this;
+    }
+
     /** The two directions. */
     enum Kind {
         EXPORT,
@@ -94,16 +99,23 @@ public sealed interface TransferSpec {
 
     /**
      * @param headers the columns of CSV; empty if the first line of each object names them
+     * @param tableKeyId the KMSMasterKeyId as it was sent; the table has only the key's ARN
      */
     record Import(
             BucketPath path,
             Format format,
             Compression compression,
             Optional<String> delimiter,
-            List<String> headers)
+            List<String> headers,
+            Optional<String> tableKeyId)
             implements TransferSpec {
         public Import {
             headers = List.copyOf(headers);
+        }
+
+        @Override
+        public Import withoutTableKey() {
+            return new Import(path, format, compression, delimiter, headers, Optional.empty());
         }
     }
 }

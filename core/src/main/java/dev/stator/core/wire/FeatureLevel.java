@@ -137,6 +137,9 @@ public final class FeatureLevel {
     /** The history of availability has the times without a quorum, and without leaders. */
     public static final int OUTAGES = 10;
 
+    /** An import keeps its KMSMasterKeyId, and a prefix may have leading and repeated slashes. */
+    public static final int TRANSFERS_AS_SENT = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 
@@ -224,6 +227,13 @@ public final class FeatureLevel {
 
     /** Returns a router's message as it may be sent while the given level is in force. */
     public static Envelope ofRouter(Envelope envelope, int inForce) {
+        if (inForce < TRANSFERS_AS_SENT
+                && envelope.message() instanceof AdminCall(var id, AdminRequest.StartTransfer it)) {
+            var older =
+                    new AdminRequest.StartTransfer(
+                            it.table(), it.region(), it.clientToken(), it.spec().withoutTableKey());
+            return new Envelope(envelope.from(), envelope.to(), new AdminCall(id, older));
+        }
         return inForce < DEADLINES && envelope.message() instanceof PartitionCall call
                 ? new Envelope(envelope.from(), envelope.to(), call.with(Waiter.NONE))
                 : envelope;

@@ -234,13 +234,16 @@ final class MessageLevels {
                     AdminRequest.ListEvents _ ->
                     NODES_JOIN;
             case AdminRequest.ReplaceNode _ -> PLACEMENT;
+            case AdminRequest.StartTransfer(var _, var _, var _, var spec) ->
+                    spec.path().hasSpareSlashes() || !spec.equals(spec.withoutTableKey())
+                            ? FeatureLevel.TRANSFERS_AS_SENT
+                            : FeatureLevel.RESTORES;
             case AdminRequest.DescribeRecovery _,
                     AdminRequest.ChangeRecovery _,
                     AdminRequest.RestoreTable _,
                     AdminRequest.RestoreArchivedTable _,
                     AdminRequest.RestoreCluster _,
                     AdminRequest.ListJobs _,
-                    AdminRequest.StartTransfer _,
                     AdminRequest.ListTransfers _,
                     AdminRequest.CreateBackup _,
                     AdminRequest.DescribeBackup _,

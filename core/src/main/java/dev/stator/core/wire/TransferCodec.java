@@ -29,6 +29,9 @@ public final class TransferCodec {
 
     static final int TRANSFERS = 70;
 
+    /** Stands for the kind of an import, and is followed by its table's key. */
+    private static final int IMPORT_WITH_KEY = 2;
+
     private static final EnumCode<Kind> KINDS = EnumCode.of(List.of(Kind.EXPORT, Kind.IMPORT));
     private static final EnumCode<Format> FORMATS =
             EnumCode.of(List.of(Format.DYNAMODB_JSON, Format.ION, Format.CSV));
@@ -141,7 +144,12 @@ public final class TransferCodec {
     }
 
     private static void writeSpec(BinaryWriter writer, TransferSpec spec) {
-        KINDS.write(writer, spec.kind());
+        if (spec instanceof TransferSpec.Import load && load.tableKeyId().isPresent()) {
+            writer.writeByte(IMPORT_WITH_KEY);
+            writer.writeString(load.tableKeyId().get());
+        } else {
+            KINDS.write(writer, spec.kind());
+        }
         writer.writeString(spec.path().bucket());
         writeText(writer, spec.path().owner());
         writeText(writer, spec.path().prefix());
@@ -170,7 +178,10 @@ public final class TransferCodec {
     }
 
     private static TransferSpec readSpec(BinaryReader reader) {
-        Kind kind = KINDS.read(reader);
+        int code = reader.readByte();
+        Optional<String> keyId =
+                Optional.ofNullable(code == IMPORT_WITH_KEY ? reader.readString() : null);
+        Kind kind = keyId.isPresent() ? Kind.IMPORT : KINDS.constantOf(code);
         BucketPath path = new BucketPath(reader.readString(), readText(reader), readText(reader));
         Format format = FORMATS.read(reader);
         return switch (kind) {
@@ -195,7 +206,8 @@ public final class TransferCodec {
                             format,
                             COMPRESSIONS.read(reader),
                             readText(reader),
-                            Fields.readList(reader, 1, BinaryReader::readString));
+                            Fields.readList(reader, 1, BinaryReader::readString),
+                            keyId);
         };
     }
 

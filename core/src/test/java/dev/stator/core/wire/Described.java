@@ -107,7 +107,8 @@ final class Described {
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("insights") && Map.of().equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))
-                || (name.equals("usage") && Optional.empty().equals(value));
+                || (List.of("usage", "tableKeyId").contains(name)
+                        && Optional.empty().equals(value));
     }
 
     /** With the enclosing interface, such as {@code PartitionResponse.Got}. */

@@ -58,6 +58,10 @@ class FeatureLevelTest {
         if (Stream.of("Finding.Kind.COPY", "Finding.Kind.STORE_UNFIT").anyMatch(text::contains)) {
             return FeatureLevel.MANIFESTS_2;
         }
+        if (message instanceof AdminCall(var _, AdminRequest.StartTransfer start)
+                && start.spec().path().hasSpareSlashes()) {
+            return FeatureLevel.TRANSFERS_AS_SENT;
+        }
         if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
             return FeatureLevel.DEADLINES;
         }

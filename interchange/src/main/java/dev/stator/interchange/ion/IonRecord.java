@@ -19,6 +19,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.validation.Numbers;
 import dev.stator.model.validation.ValueRules;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -93,7 +94,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
                     && members.get("Record") instanceof AttributeValue.M(var parts)
                     && parts.get("Keys") instanceof AttributeValue.M(var keys)) {
                 return parts.get("NewImage") instanceof AttributeValue.M(var image)
-                        ? new Change.Put(new Item(image))
+                        ? new Change.Put(new Item(image), true)
                         : new Change.Delete(new Item(keys));
             }
             return new Change.Put(new Item(members));
@@ -101,7 +102,9 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
             throw new BadRecordException(place, e.error().message());
         } catch (IonException | IOException | IllegalArgumentException | ArithmeticException e) {
             throw BadRecordException.malformed(
-                    place, "no Ion: " + Shown.text(String.valueOf(e.getMessage())));
+                    place,
+                    "no Ion: a malformed value, an undefined symbol, or an open quote or bracket in "
+                            + Shown.text(new String(text, StandardCharsets.UTF_8)));
         }
     }
 

@@ -1,10 +1,12 @@
 package dev.stator.interchange.json;
 
+import dev.stator.interchange.Shown;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.validation.Numbers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +15,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
@@ -26,6 +30,7 @@ public final class Documents {
     /** Each value takes at least a byte of the 400 KB of an item. */
     private static final int ITEM_VALUES_MAX = 410_000;
 
+    private static final int SHOWN_BYTES = 24;
     private static final int NAME_LENGTH_MAX = 1 << 20;
 
     private static final JsonParsers PARSERS =
@@ -124,16 +129,23 @@ public final class Documents {
             return value;
         } catch (JacksonException e) {
             int at = e.getLocation() == null ? 0 : (int) e.getLocation().getByteOffset();
-            throw new MalformedException(
-                    Math.max(0, at), "no JSON: " + withoutAdvice(e.getOriginalMessage()));
+            throw new MalformedException(Math.max(0, at), "no JSON: " + reasonOf(e, text, at));
         }
     }
 
-    /** The library names its own options, which nobody here can set. */
-    private static String withoutAdvice(String message) {
-        int advice = message.indexOf(": enable `");
-        return (advice < 0 ? message : message.substring(0, advice))
-                .replaceAll(", from `[^`]*`", "");
+    /** The library's messages speak of its own classes and options. */
+    private static String reasonOf(JacksonException failure, byte[] text, int offset) {
+        if (failure instanceof StreamConstraintsException) {
+            return "it is nested too deep, or a name or value is too long";
+        }
+        if (failure instanceof UnexpectedEndOfInputException) {
+            return "it ends before its quotes and brackets are closed";
+        }
+        int from = Math.clamp(offset - SHOWN_BYTES / 2, 0, text.length);
+        int length = Math.min(SHOWN_BYTES, text.length - from);
+        return "unexpected text in '"
+                + Shown.text(new String(text, from, length, StandardCharsets.UTF_8))
+                + "'";
     }
 
     /**

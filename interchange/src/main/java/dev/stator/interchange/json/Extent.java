@@ -50,7 +50,9 @@ final class Extent implements IntPredicate {
 
     private boolean structure(int c) {
         boolean startsLine = indentation >= 0 && indentation < column;
-        if (c == '{' && startsLine && (isBroken || (open == 1 && previous != ':'))) {
+        if (c == '{'
+                && startsLine
+                && (isBroken || previous == '}' || (open == 1 && previous != ':'))) {
             isClosed = true;
             return false;
         }

@@ -12,11 +12,18 @@ import org.jspecify.annotations.Nullable;
 public final class JsonLinesReader implements RecordReader {
     private final Window window;
     private final PlainTypes types;
+    private final boolean endsAtBracket;
 
     /**
      * @param in in UTF-8; closed with this reader
      */
     public JsonLinesReader(InputStream in, String file, PlainTypes types) {
+        this(in, file, types, false);
+    }
+
+    /** With {@code endsAtBracket}, objects may also share a line or span several. */
+    public JsonLinesReader(InputStream in, String file, PlainTypes types, boolean endsAtBracket) {
+        this.endsAtBracket = endsAtBracket;
         window = new Window(in, file);
         this.types = types;
     }
@@ -27,7 +34,9 @@ public final class JsonLinesReader implements RecordReader {
         while (isBlank(window.at(0))) {
             window.advance(1);
         }
-        int length = window.measure(c -> c != '\n');
+        int length =
+                window.measure(
+                        endsAtBracket && window.at(0) == '{' ? new Extent(1) : c -> c != '\n');
         if (length == Window.BEYOND) {
             return new OversizeRecord(window.place(), window.pass(c -> c != '\n'));
         }

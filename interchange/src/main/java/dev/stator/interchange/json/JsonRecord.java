@@ -72,7 +72,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
             SequencedMap<String, AttributeValue> image = object(members, "NewImage");
             return image == null
                     ? new Change.Delete(TypedValues.item(keys))
-                    : new Change.Put(TypedValues.item(image));
+                    : new Change.Put(TypedValues.item(image), true);
         }
         return new Change.Put(
                 TypedValues.areIn(members) ? TypedValues.item(members) : types.item(members));

@@ -161,7 +161,7 @@ public final class TypedValues {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(text(type, content)));
         } catch (IllegalArgumentException e) {
-            throw new NotTypedException(type + " is Base64, and this is not: " + e.getMessage());
+            throw new NotTypedException(type + " is Base64, and this is not");
         }
     }
 }

@@ -105,7 +105,7 @@ class JsonLinesReaderTest {
         String keys = "{\"Metadata\":{},\"Keys\":{\"id\":{\"S\":\"1\"}}";
         assertThat(change(keys + "}")).isEqualTo(new Change.Delete(ONE));
         assertThat(change(keys + ",\"NewImage\":{\"id\":{\"S\":\"1\"}}}"))
-                .isEqualTo(new Change.Put(ONE));
+                .isEqualTo(new Change.Put(ONE, true));
         assertThat(change("{\"id\":{\"B\":\"AQI=\"}}").attributes().get("id"))
                 .isEqualTo(new AttributeValue.B(Bytes.wrap(new byte[] {1, 2})));
     }

@@ -84,6 +84,25 @@ public final class ValueRules {
         return new AttributeValue.BinarySet(distinct);
     }
 
+    /**
+     * Refuses a name that no attribute may have, at any depth.
+     *
+     * @throws ApiException (validation)
+     */
+    public static void checkNames(AttributeValue value) {
+        if (value instanceof AttributeValue.L(var elements)) {
+            elements.forEach(ValueRules::checkNames);
+        } else if (value instanceof AttributeValue.M(var entries)) {
+            entries.forEach((name, member) -> {
+                if (name.isEmpty() || isTooLong(name)) {
+                    throw ApiException.validation(
+                            name.isEmpty() ? "Empty attribute name" : Messages.NAME_TOO_LONG);
+                }
+                checkNames(member);
+            });
+        }
+    }
+
     /** Whether an item can hold its values, as deep as they are nested. */
     public static boolean fitNesting(Item item) {
         return fitLevel(item.attributes().values(), 1);

@@ -38,11 +38,7 @@ final class ExportCodec {
 
     static ExportTableToPointInTimeRequest read(RequestReader in) {
         Parts parts = new Parts();
-        in.beginRequest();
-        String member;
-        while ((member = in.nextMember()) != null) {
-            parts.read(member, in);
-        }
+        ImportCodec.readMembers(in, true, member -> parts.read(member, in));
         in.endRequest();
         ExportTableToPointInTimeRequest request = parts.toRequest();
         in.valueErrors().throwIfAny();

@@ -53,7 +53,7 @@ final class ImportCodec {
         return parts.toRequest();
     }
 
-    private static void readMembers(RequestReader in, boolean isRequest, Consumer<String> each) {
+    static void readMembers(RequestReader in, boolean isRequest, Consumer<String> each) {
         if (isRequest) {
             in.beginRequest();
         } else {
@@ -162,7 +162,8 @@ final class ImportCodec {
                             Objects.requireNonNull(format),
                             compression,
                             Optional.ofNullable(delimiter),
-                            headers));
+                            headers,
+                            table.options().sse().flatMap(SseSpecification::kmsMasterKeyId)));
         }
     }
 
@@ -242,7 +243,9 @@ final class ImportCodec {
         out.writeStringProperty("InputFormat", spec.format().name());
         out.writeObjectPropertyStart("S3BucketSource");
         out.writeStringProperty("S3Bucket", spec.path().bucket());
-        StringsWriter.writeOptional("S3BucketOwner", spec.path().owner(), out);
+        out.writeStringProperty(
+                "S3BucketOwner",
+                spec.path().owner().orElse(response.transfer().table().accountId()));
         StringsWriter.writeOptional("S3KeyPrefix", spec.path().prefix(), out);
         out.writeEndObject();
     }
@@ -261,11 +264,13 @@ final class ImportCodec {
             out.writeEndObject();
             out.writeEndObject();
         }
-        TableDescriptionWriter.writeCreationParameters(response.table(), out);
+        TableDescriptionWriter.writeCreationParameters(response.table(), spec.tableKeyId(), out);
         Transfer.Counts counts = response.transfer().outcome().counts();
         out.writeNumberProperty("ErrorCount", counts.errors());
         out.writeNumberProperty("ImportedItemCount", counts.items());
         out.writeNumberProperty("ProcessedItemCount", counts.items() + counts.errors());
-        out.writeNumberProperty("ProcessedSizeBytes", counts.sizeBytes());
+        if (response.transfer().hasEnded()) {
+            out.writeNumberProperty("ProcessedSizeBytes", counts.sizeBytes());
+        }
     }
 }

@@ -16,6 +16,7 @@ import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.WarmThroughputDescription;
 import dev.stator.model.table.BillingMode;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -55,7 +56,8 @@ final class TableDescriptionWriter {
     }
 
     /** Writes what an import was asked to create. */
-    static void writeCreationParameters(TableDescription table, JsonGenerator out) {
+    static void writeCreationParameters(
+            TableDescription table, Optional<String> keyId, JsonGenerator out) {
         BillingMode mode =
                 table.billingModeSummary()
                         .map(BillingModeSummary::billingMode)
@@ -73,7 +75,8 @@ final class TableDescriptionWriter {
                     out.writeBooleanProperty("Enabled", true);
                     sse.sseType()
                             .ifPresent(type -> out.writeStringProperty("SSEType", type.name()));
-                    StringsWriter.writeOptional("KMSMasterKeyId", sse.kmsMasterKeyArn(), out);
+                    StringsWriter.writeOptional(
+                            "KMSMasterKeyId", keyId.or(sse::kmsMasterKeyArn), out);
                     out.writeEndObject();
                 });
         if (!table.globalSecondaryIndexes().isEmpty()) {

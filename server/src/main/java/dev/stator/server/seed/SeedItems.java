@@ -118,7 +118,7 @@ final class SeedItems {
             change.check(key);
             WriteRequest request =
                     switch (change) {
-                        case Change.Put(var item) -> new WriteRequest.Put(item);
+                        case Change.Put(var item, var _) -> new WriteRequest.Put(item);
                         case Change.Delete(var attributes) -> new WriteRequest.Delete(attributes);
                     };
             if (batch.size() == BATCH_ITEMS || batchBytes + record.sizeBytes() > BATCH_BYTES) {

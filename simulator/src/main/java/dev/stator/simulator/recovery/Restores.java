@@ -165,7 +165,8 @@ final class Restores {
                         format,
                         TransferSpec.Compression.GZIP,
                         Optional.empty(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         return fill(
                         "the export of " + moment,
                         new ImportTableRequest(

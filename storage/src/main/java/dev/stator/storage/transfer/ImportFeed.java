@@ -121,7 +121,7 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private List<Bucket.Listed> page(String after) throws IOException {
-        return bucket.list(transfer.spec().path().prefix().orElse(""), after);
+        return bucket.list(transfer.spec().path().keyPrefix(), after);
     }
 
     /** Returns whether {@link #fetch} must succeed before there is another row. */
@@ -146,6 +146,12 @@ final class ImportFeed implements Loader.Feed {
     private void sum(List<Bucket.Listed> page) throws BucketException {
         summedObjects += page.size();
         checkCount(summedObjects);
+        if (summedObjects == 0 && transfer.spec().path().hasSpareSlashes()) {
+            // The bucket may have keys with those very slashes, so an empty table could be wrong.
+            throw new BucketException(
+                    TransferFailure.BUCKET_ERROR,
+                    "No object has the prefix, which is read without its leading and repeated slashes");
+        }
         long bytes = page.stream().mapToLong(Bucket.Listed::sizeBytes).sum();
         position =
                 new Position("", "", FileProgress.ALL_RECORDS, 0, 0, position.bytesTotal() + bytes);
@@ -282,8 +288,9 @@ final class ImportFeed implements Loader.Feed {
         TableDescriptor table = transfer.table();
         try {
             Change change = record.change();
-            if (change instanceof Change.Delete) {
-                throw ApiException.validation("it deletes an item, and an import only adds them");
+            if (!(change instanceof Change.Put put) || put.isIncremental()) {
+                throw ApiException.validation(
+                        "no item, but a delete or a record of an incremental export");
             }
             Item item = change.attributes();
             change.check(table.key());

@@ -101,7 +101,7 @@ final class ObjectRecords implements AutoCloseable {
         text = plain;
         InputStream in = TextFile.ofImport(new Bounded(plain), spec.compression().name());
         return switch (spec.format()) {
-            case DYNAMODB_JSON -> new JsonLinesReader(in, "", PlainTypes.NONE);
+            case DYNAMODB_JSON -> new JsonLinesReader(in, "", PlainTypes.NONE, true);
             case ION -> new IonTextReader(in, "");
             case CSV -> new ImportCsvReader(in, "", csvLayout());
         };

@@ -123,7 +123,12 @@ class TransferRunsTest {
                 new JobOrder.Import(
                         transferOf(
                                 new TransferSpec.Import(
-                                        PATH, format, compression, Optional.empty(), List.of())),
+                                        PATH,
+                                        format,
+                                        compression,
+                                        Optional.empty(),
+                                        List.of(),
+                                        Optional.empty())),
                         true),
                 bucket,
                 from);
@@ -164,6 +169,45 @@ class TransferRunsTest {
         assertThat(List.of(progress.items(), progress.files().errors(), progress.files().files()))
                 .containsExactly(4L, 2L, 4L);
         assertThat(progress.files().firstError()).startsWith("item 2 of 'a': ");
+    }
+
+    @Test
+    void itemsMayShareALineOrSpanSeveral() throws IOException {
+        String text =
+                line(1).strip()
+                        + line(2).strip().replace("x", "}\\\"{")
+                        + " \r"
+                        + line(3).replace("{", "\n{\n")
+                        + line(4);
+        bucket.objects.put("a", text.getBytes(UTF_8));
+
+        assertThat(load(Format.DYNAMODB_JSON, Compression.NONE, 1).files().errors()).isZero();
+        assertThat(loaded)
+                .containsExactly(item(1, "x"), item(2, "}\"{"), item(3, "x"), item(4, "x"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    DYNAMODB_JSON | {"pk":1,"":1} | Empty attribute name
+                    DYNAMODB_JSON | {"pk":1,"l":[{"":1}]} | Empty attribute name
+                    DYNAMODB_JSON | {"pk":1,"LONG":1} | too large
+                    ION | {Item:{pk:1.,m:{"":1.}}} | Empty attribute name
+                    DYNAMODB_JSON | {"Metadata":{},"Keys":{"pk":{"N":"1"}},"NewImage":{"pk":{"N":"1"}}} | incremental
+                    ION | {Record:{Keys:{pk:1.},NewImage:{pk:1.}}} | incremental
+                    DYNAMODB_JSON | {"Item":{"pk":{"N":"1"} | before its quotes and brackets are closed
+                    DYNAMODB_JSON | {"pk":[1}} | unexpected text in '{"pk":[1}}'
+                    DYNAMODB_JSON | {/*a*/} | unexpected text in '{/*a*/}'
+                    ION | {Item:{pk 1}} | bracket in {Item:{pk 1}}
+                    """)
+    void aBadRecordIsAnErrorThatSaysWhatIsWrong(Format format, String text, String error)
+            throws IOException {
+        bucket.objects.put("a", text.replace("LONG", "n".repeat(65_536)).getBytes(UTF_8));
+
+        assertThat(load(format, Compression.NONE, 1).files().firstError()).contains(error);
+        assertThat(loaded).isEmpty();
     }
 
     @Test
@@ -399,7 +443,12 @@ class TransferRunsTest {
         Transfer transfer =
                 transferOf(
                         new TransferSpec.Import(
-                                PATH, format, compression, Optional.empty(), List.of()));
+                                PATH,
+                                format,
+                                compression,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty()));
         worker.assign(
                 List.of(
                         new JobOrder(

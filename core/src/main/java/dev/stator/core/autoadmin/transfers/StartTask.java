@@ -52,7 +52,7 @@ abstract class StartTask extends ClientTask {
                                         < TOKEN_MILLIS)
                 .findFirst()
                 .map(known ->
-                        isSame(known.spec(), request.spec())
+                        isSame(known.spec().withoutTableKey(), request.spec().withoutTableKey())
                                         && known.table().name().equals(table.name())
                                         && known.table().key().equals(table.key())
                                 ? answerOf(known)

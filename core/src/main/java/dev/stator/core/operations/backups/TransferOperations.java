@@ -98,7 +98,7 @@ public final class TransferOperations {
     private static void check(TransferSpec spec) {
         if (!spec.path().isPlain()) {
             throw Refusal.invalid(
-                    "The prefix must not begin with a slash, and must have no two slashes in a row, no part '.' or '..', no backslash and no control character");
+                    "The prefix must have no part '.' or '..', no backslash and no control character");
         }
         if (TransferCodec.sizeOf(spec) > SPEC_BYTES_MAX) {
             throw Refusal.invalid(

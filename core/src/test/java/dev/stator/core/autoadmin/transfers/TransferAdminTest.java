@@ -111,7 +111,8 @@ class TransferAdminTest {
                         TransferSpec.Format.CSV,
                         TransferSpec.Compression.NONE,
                         Optional.empty(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         Transfer begun =
                 only(
                         world.ask(
