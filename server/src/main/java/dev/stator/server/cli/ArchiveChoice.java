@@ -1,5 +1,7 @@
 package dev.stator.server.cli;
 
+import static dev.stator.server.cli.SharedOptions.text;
+
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
 import dev.stator.server.config.ArchiveKeyFile;
@@ -49,13 +51,6 @@ final class ArchiveChoice {
     private final OptionSpec backup =
             text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
                     .build();
-
-    private static OptionSpec.Builder text(String name, String label, String description) {
-        return OptionSpec.builder(name)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description);
-    }
 
     private List<OptionSpec> options() {
         return Stream.concat(

@@ -32,12 +32,11 @@ final class ArchiveOptions {
                     .build();
     private final S3AccessOptions access = new S3AccessOptions();
     private final OptionSpec keyFile =
-            OptionSpec.builder("--archive-key-file")
-                    .type(Path.class)
-                    .paramLabel("FILE")
-                    .description(
-                            "Encrypt the archive with the first key of this file, as 'openssl rand -hex 32' prints one.")
-                    .build();
+            SharedOptions.option(
+                    "--archive-key-file",
+                    Path.class,
+                    "FILE",
+                    "Encrypt the archive with the first key of this file, as 'openssl rand -hex 32' prints one.");
     private final OptionSpec bucketStore =
             OptionSpec.builder("--bucket-store")
                     .type(BucketStore.class)

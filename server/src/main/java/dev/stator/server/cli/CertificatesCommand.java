@@ -49,12 +49,9 @@ final class CertificatesCommand implements Callable<Integer> {
                                     + ".")
                     .build();
     private final OptionSpec renew =
-            OptionSpec.builder("--renew")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Replace certificates and keys that are there. The authority stays.")
-                    .build();
+            SharedOptions.flag(
+                    "--renew",
+                    "Replace certificates and keys that are there. The authority stays.");
     private final PositionalParamSpec names =
             PositionalParamSpec.builder()
                     .index("0..*")

@@ -16,10 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {
@@ -28,15 +26,6 @@ final class NodeCommand implements Callable<Integer> {
      * another address, as a pod does, and Java's default would hide it from the others for 30 s.
      */
     private static final String NAME_CACHE_SECONDS = "1";
-
-    private static final ITypeConverter<NodeRole> TO_ROLE =
-            text -> {
-                try {
-                    return NodeFlags.role(text);
-                } catch (ConfigException e) {
-                    throw new TypeConversionException(e.line());
-                }
-            };
 
     private final ServerLauncher launcher;
     private final Console console;
@@ -85,7 +74,7 @@ final class NodeCommand implements Callable<Integer> {
             OptionSpec.builder("--role")
                     .type(List.class)
                     .auxiliaryTypes(NodeRole.class)
-                    .converters(TO_ROLE)
+                    .converters(SharedOptions.converter(NodeFlags::role))
                     .splitRegex(",")
                     .arity("1")
                     .paramLabel("ROLE")
@@ -193,12 +182,11 @@ final class NodeCommand implements Callable<Integer> {
                                                 .map(NodeRoles::new),
                                         addsZone));
         NodeConfig given =
-                read.withScrub(scrub.over(read.scrub()))
-                        .withThrottling(
-                                Objects.requireNonNullElse(
-                                        throttling.getValue(), read.throttling()))
-                        .withBuckets(archive.over(read.buckets()))
-                        .withArchive(archive.over(read.archive()).checkedForNode());
+                read.with(
+                        scrub.over(read.scrub()),
+                        archive.over(read.archive()).checkedForNode(),
+                        archive.over(read.buckets()),
+                        Objects.requireNonNullElse(throttling.getValue(), read.throttling()));
         return ServerRun.run(
                         () -> launcher.start(given),
                         server -> Announcement.node(given, server).forEach(console.out()::println),

@@ -59,13 +59,12 @@ final class SharedOptions {
     }
 
     static OptionSpec metricsPort() {
-        return OptionSpec.builder("--metrics-port")
-                .type(Integer.class)
-                .paramLabel("PORT")
-                .description(
-                        "Answer http://127.0.0.1:PORT/metrics with metrics in the text format of"
-                                + " Prometheus; 0 takes any free port. Default: none.")
-                .build();
+        return option(
+                "--metrics-port",
+                Integer.class,
+                "PORT",
+                "Answer http://127.0.0.1:PORT/metrics with metrics in the text format of"
+                        + " Prometheus; 0 takes any free port. Default: none.");
     }
 
     static OptionSpec cors() {
@@ -115,5 +114,24 @@ final class SharedOptions {
                 throw new TypeConversionException(e.line());
             }
         };
+    }
+
+    static OptionSpec.Builder text(String name, String label, String description) {
+        return OptionSpec.builder(name)
+                .type(String.class)
+                .paramLabel(label)
+                .description(description);
+    }
+
+    static OptionSpec option(String name, Class<?> type, String label, String description) {
+        return text(name, label, description).type(type).build();
+    }
+
+    static OptionSpec flag(String name, String description) {
+        return OptionSpec.builder(name)
+                .type(boolean.class)
+                .defaultValue("false")
+                .description(description)
+                .build();
     }
 }

@@ -20,24 +20,22 @@ final class StartCommand implements Callable<Integer> {
     private final Console console;
 
     private final OptionSpec port =
-            OptionSpec.builder("--port")
-                    .type(Integer.class)
-                    .paramLabel("PORT")
-                    .description(
-                            "Serve clients on this TCP port; 0 takes any free one. Default: "
-                                    + EmbeddedFlags.DEFAULT_PORT
-                                    + ".")
-                    .build();
+            SharedOptions.option(
+                    "--port",
+                    Integer.class,
+                    "PORT",
+                    "Serve clients on this TCP port; 0 takes any free one. Default: "
+                            + EmbeddedFlags.DEFAULT_PORT
+                            + ".");
     private final OptionSpec host =
-            OptionSpec.builder("--host")
-                    .type(String.class)
-                    .paramLabel("HOST")
-                    .description(
-                            "Listen on this address. Default: "
-                                    + EmbeddedFlags.DEFAULT_HOST
-                                    + ", which is 127.0.0.1 and ::1: only this machine reaches it. With 0.0.0.0 other"
-                                    + " machines reach it too: configure credentials then.")
-                    .build();
+            SharedOptions.option(
+                    "--host",
+                    String.class,
+                    "HOST",
+                    "Listen on this address. Default: "
+                            + EmbeddedFlags.DEFAULT_HOST
+                            + ", which is 127.0.0.1 and ::1: only this machine reaches it. With 0.0.0.0 other"
+                            + " machines reach it too: configure credentials then.");
     private final OptionSpec dataDir =
             OptionSpec.builder("--data-dir")
                     .type(Path.class)
@@ -52,22 +50,18 @@ final class StartCommand implements Callable<Integer> {
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec inMemory =
-            OptionSpec.builder("--in-memory")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Write nothing to disk. Everything is gone when the process ends: for"
-                                    + " tests.")
-                    .build();
+            SharedOptions.flag(
+                    "--in-memory",
+                    "Write nothing to disk. Everything is gone when the process ends: for"
+                            + " tests.");
     private final OptionSpec seed =
-            OptionSpec.builder("--seed")
-                    .type(Path.class)
-                    .paramLabel("DIR")
-                    .description(
-                            "Create the tables of this directory: CreateTable requests, CloudFormation"
-                                    + " templates, dynamodump folders, NoSQL Workbench models, and"
-                                    + " files with items named after the tables. Each is loaded once.")
-                    .build();
+            SharedOptions.option(
+                    "--seed",
+                    Path.class,
+                    "DIR",
+                    "Create the tables of this directory: CreateTable requests, CloudFormation"
+                            + " templates, dynamodump folders, NoSQL Workbench models, and"
+                            + " files with items named after the tables. Each is loaded once.");
     private final OptionSpec cors = SharedOptions.cors();
     private final OptionSpec asLocal =
             OptionSpec.builder(DynamoDbLocalFlags.AS_LOCAL)
@@ -171,16 +165,18 @@ final class StartCommand implements Callable<Integer> {
                         .orElseGet(ConfigFile::empty)
                         .withCors(cors.getValue())
                         .embedded(flags);
-        return read.withScrub(scrub.over(read.scrub()))
-                .withThrottling(
-                        Objects.requireNonNullElse(throttling.getValue(), read.throttling()))
-                .withBuckets(archive.over(read.buckets()))
-                .withArchive(archive.over(read.archive()).checked())
-                .withSeed(
-                        Optional.<Path>ofNullable(seed.getValue())
-                                .map(path ->
-                                        new SeedConfig(
-                                                path, line -> console.note("seed: " + line))))
-                .withDynamoDbLocal(asLocal.getValue());
+        return new EmbeddedConfig(
+                read.http(),
+                read.data(),
+                read.access(),
+                read.metrics(),
+                Optional.<Path>ofNullable(seed.getValue())
+                        .map(path -> new SeedConfig(path, line -> console.note("seed: " + line))),
+                asLocal.getValue(),
+                scrub.over(read.scrub()),
+                archive.over(read.archive()).checked(),
+                archive.over(read.buckets()),
+                Objects.requireNonNullElse(throttling.getValue(), read.throttling()),
+                read.alarms());
     }
 }

@@ -33,12 +33,11 @@ final class VerifyCommand implements Callable<Integer> {
                     .build();
 
     private final OptionSpec state =
-            OptionSpec.builder("--state")
-                    .type(Path.class)
-                    .paramLabel("FILE")
-                    .description(
-                            "Save the progress in this file (default: in ~/.local/state/stator).")
-                    .build();
+            SharedOptions.option(
+                    "--state",
+                    Path.class,
+                    "FILE",
+                    "Save the progress in this file (default: in ~/.local/state/stator).");
     private final OptionSpec restart =
             OptionSpec.builder("--restart")
                     .type(boolean.class)

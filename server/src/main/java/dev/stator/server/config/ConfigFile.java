@@ -144,12 +144,17 @@ public final class ConfigFile {
                         flags.host().or(() -> host).orElse(EmbeddedFlags.DEFAULT_HOST),
                         flags.port().or(() -> port).orElse(EmbeddedFlags.DEFAULT_PORT));
         return new EmbeddedConfig(
-                        http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics)
-                .withScrub(scrub)
-                .withThrottling(throttling)
-                .withArchive(archive)
-                .withBuckets(buckets)
-                .withAlarms(alarms);
+                http,
+                dataLocation(flags, dataDir, inMemory.orElse(false)),
+                access,
+                metrics,
+                Optional.empty(),
+                false,
+                scrub,
+                archive,
+                buckets,
+                throttling,
+                alarms);
     }
 
     private static DataLocation dataLocation(

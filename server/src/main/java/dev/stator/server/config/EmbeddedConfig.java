@@ -63,26 +63,6 @@ public record EmbeddedConfig(
                 alarms);
     }
 
-    public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(
-                http, data, access, metrics, seed, as, scrub, archive, buckets, throttling, alarms);
-    }
-
-    public EmbeddedConfig withScrub(ScrubLimits limits) {
-        return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                limits,
-                archive,
-                buckets,
-                throttling,
-                alarms);
-    }
-
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
         return new EmbeddedConfig(
                 http,
@@ -96,51 +76,6 @@ public record EmbeddedConfig(
                 buckets,
                 throttling,
                 alarms);
-    }
-
-    public EmbeddedConfig withBuckets(BucketSettings settings) {
-        return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                scrub,
-                archive,
-                settings,
-                throttling,
-                alarms);
-    }
-
-    public EmbeddedConfig withThrottling(ThrottlingMode mode) {
-        return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                scrub,
-                archive,
-                buckets,
-                mode,
-                alarms);
-    }
-
-    public EmbeddedConfig withAlarms(AlarmSettings settings) {
-        return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                scrub,
-                archive,
-                buckets,
-                throttling,
-                settings);
     }
 
     /** Returns the name of a zone's directory within the data directory. */

@@ -64,61 +64,12 @@ public record NodeConfig(
                 true);
     }
 
-    public NodeConfig withScrub(ScrubLimits limits) {
-        return new NodeConfig(
-                name,
-                nodes,
-                access,
-                metrics,
-                featureLevel,
-                rpcTls,
-                whenEmpty,
-                addsZone,
-                limits,
-                archive,
-                buckets,
-                throttling,
-                alarms,
-                hasCanaries);
-    }
-
-    public NodeConfig withArchive(ArchiveSettings settings) {
-        return new NodeConfig(
-                name,
-                nodes,
-                access,
-                metrics,
-                featureLevel,
-                rpcTls,
-                whenEmpty,
-                addsZone,
-                scrub,
-                settings,
-                buckets,
-                throttling,
-                alarms,
-                hasCanaries);
-    }
-
-    public NodeConfig withBuckets(BucketSettings settings) {
-        return new NodeConfig(
-                name,
-                nodes,
-                access,
-                metrics,
-                featureLevel,
-                rpcTls,
-                whenEmpty,
-                addsZone,
-                scrub,
-                archive,
-                settings,
-                throttling,
-                alarms,
-                hasCanaries);
-    }
-
-    public NodeConfig withThrottling(ThrottlingMode mode) {
+    /** Returns the same with the settings that flags can change. */
+    public NodeConfig with(
+            ScrubLimits scrub,
+            ArchiveSettings archive,
+            BucketSettings buckets,
+            ThrottlingMode throttling) {
         return new NodeConfig(
                 name,
                 nodes,
@@ -131,7 +82,7 @@ public record NodeConfig(
                 scrub,
                 archive,
                 buckets,
-                mode,
+                throttling,
                 alarms,
                 hasCanaries);
     }

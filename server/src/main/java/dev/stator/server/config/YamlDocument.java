@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,163 +12,135 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.dataformat.yaml.YAMLFactory;
-import tools.jackson.dataformat.yaml.YAMLParser;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Reads YAML into nodes that know their lines. Scalars stay text, so that an account of zeros is
- * not taken for a number; whoever asks for a value says what it has to be. Aliases and a second
- * document are refused, because a reader of the file would overlook them.
+ * not taken for a number; whoever asks for a value says what it has to be. Aliases, tags and a
+ * second document are refused, because a reader of the file would overlook them.
  */
 final class YamlDocument {
     private static final int DEPTH_MAX = 16;
 
-    private final YAMLParser parser;
+    /** The tags that mean no more than the text does. */
+    private static final String PLAIN_TAGS = "tag:yaml.org,2002:(str|int|bool|timestamp|map|seq)";
+
+    private final Iterator<Event> events;
     private final String fileName;
 
-    private YamlDocument(YAMLParser parser, String fileName) {
-        this.parser = parser;
+    private YamlDocument(String text, String fileName) {
+        // The library fails where a surrogate pair crosses the end of its buffer.
+        LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
+        this.events = new Parse(settings).parseString(text).iterator();
         this.fileName = fileName;
     }
 
     /** The top-level mapping; an empty document is an empty mapping. */
     static YamlNode.Mapping parse(String text, String fileName) {
-        return read(text, fileName, null);
+        return parseList(text, fileName, null);
     }
 
     /** The same, where a list at the top level stands for a mapping with this one key. */
-    static YamlNode.Mapping parseList(String text, String fileName, String key) {
-        return read(text, fileName, key);
-    }
-
-    private static YamlNode.Mapping read(String text, String fileName, @Nullable String listKey) {
-        // The library fails where a surrogate pair crosses the end of its buffer.
-        // A key that is given twice is refused below, with its name.
-        LoadSettings settings =
-                LoadSettings.builder()
-                        .setAllowDuplicateKeys(true)
-                        .setBufferSize(text.length() + 1)
-                        .build();
-        YAMLFactory factory = YAMLFactory.builder().loadSettings(settings).build();
-        try (YAMLParser parser =
-                (YAMLParser) factory.createParser(ObjectReadContext.empty(), text)) {
-            YamlNode.Mapping top = new YamlDocument(parser, fileName).document(listKey);
-            new Parse(settings).parseString(text).forEach(event -> refuseTag(event, fileName));
-            return top;
-        } catch (JacksonException e) {
-            throw notYaml(e, fileName);
-        }
-    }
-
-    /** The error does not quote the tag, which may be a secret that lacks its quotes. */
-    private static void refuseTag(Event event, String fileName) {
-        Optional<String> tag =
-                switch (event) {
-                    case ScalarEvent scalar -> scalar.getTag();
-                    case CollectionStartEvent start -> start.getTag();
-                    default -> Optional.empty();
-                };
-        if (tag.isPresent()
-                && !tag.get().matches("tag:yaml.org,2002:(str|int|bool|timestamp|map|seq)")) {
+    static YamlNode.Mapping parseList(String text, String fileName, @Nullable String key) {
+        try {
+            return new YamlDocument(text, fileName).document(key);
+        } catch (MarkedYamlEngineException e) {
+            String advice =
+                    e.getProblem().endsWith("but got {")
+                            ? "; inside { } or [ ], write \"${NAME}\" in quotes"
+                            : "";
             throw new ConfigException(
-                    "%s:%d: YAML tags (!name) are not supported; write ${NAME} for an environment variable, and quote a value that begins with !"
-                            .formatted(fileName, event.getStartMark().orElseThrow().getLine() + 1));
+                    fileName
+                            + ":"
+                            + line(e.getProblemMark())
+                            + ": not YAML: "
+                            + e.getProblem()
+                            + advice);
+        } catch (YamlEngineException e) {
+            throw new ConfigException(fileName + ": not YAML: " + e.getMessage());
         }
     }
 
     private YamlNode.Mapping document(@Nullable String listKey) {
-        JsonToken first = parser.nextToken();
-        if (first == null) {
-            return new YamlNode.Mapping(new LinkedHashMap<>(), 1);
+        YamlNode.Mapping top = null;
+        while (events.hasNext()) {
+            if (events.next() instanceof NodeEvent first) {
+                if (top != null) {
+                    throw refuse(first, "expected one YAML document, here a second one begins");
+                }
+                YamlNode root = value(first, 0);
+                if (listKey != null && root instanceof YamlNode.Sequence) {
+                    root =
+                            new YamlNode.Mapping(
+                                    new LinkedHashMap<>(Map.of(listKey, root)), root.line());
+                }
+                if (!(root instanceof YamlNode.Mapping mapping)) {
+                    throw refuse(first, "expected keys and values at the top level");
+                }
+                top = mapping;
+            }
         }
-        YamlNode root = value(first, 0);
-        if (listKey != null && root instanceof YamlNode.Sequence) {
-            root = new YamlNode.Mapping(new LinkedHashMap<>(Map.of(listKey, root)), root.line());
-        }
-        if (!(root instanceof YamlNode.Mapping mapping)) {
-            throw refuse("expected keys and values at the top level");
-        }
-        if (parser.nextToken() != null) {
-            throw refuse("expected one YAML document, here a second one begins");
-        }
-        return mapping;
+        return top == null ? new YamlNode.Mapping(new LinkedHashMap<>(), 1) : top;
     }
 
-    private YamlNode value(@Nullable JsonToken token, int depth) {
+    private YamlNode value(NodeEvent event, int depth) {
         if (depth > DEPTH_MAX) {
-            throw refuse("nested more than " + DEPTH_MAX + " levels deep");
+            throw refuse(event, "nested more than " + DEPTH_MAX + " levels deep");
         }
-        if (parser.isCurrentAlias()) {
-            throw refuse("aliases (*name) are not supported");
+        Optional<String> tag =
+                switch (event) {
+                    case ScalarEvent scalar -> scalar.getTag();
+                    case CollectionStartEvent start -> start.getTag();
+                    default -> throw refuse(event, "aliases (*name) are not supported");
+                };
+        // The error does not quote the tag, which may be a secret that lacks its quotes.
+        if (tag.isPresent() && !tag.get().matches(PLAIN_TAGS)) {
+            throw refuse(
+                    event,
+                    "YAML tags (!name) are not supported; write ${NAME} for an environment variable, and quote a value that begins with !");
         }
-        int line = parser.currentTokenLocation().getLineNr();
-        if (token == JsonToken.START_OBJECT) {
-            return new YamlNode.Mapping(entries(depth), line);
+        int line = line(event.getStartMark());
+        if (event instanceof ScalarEvent scalar) {
+            boolean isNull =
+                    tag.isEmpty() && scalar.isPlain() && scalar.getValue().matches("null|~");
+            return new YamlNode.Scalar(isNull ? "" : scalar.getValue(), line);
         }
-        if (token == JsonToken.START_ARRAY) {
-            return new YamlNode.Sequence(elements(depth), line);
-        }
-        if (token == null) {
-            throw refuse("ends too early");
-        }
-        String text = parser.getString();
-        return new YamlNode.Scalar(token == JsonToken.VALUE_NULL || text == null ? "" : text, line);
+        return event instanceof MappingStartEvent
+                ? new YamlNode.Mapping(entries(depth), line)
+                : new YamlNode.Sequence(elements(depth), line);
     }
 
     private SequencedMap<String, YamlNode> entries(int depth) {
         SequencedMap<String, YamlNode> entries = new LinkedHashMap<>();
-        for (JsonToken token = parser.nextToken();
-                token != JsonToken.END_OBJECT;
-                token = parser.nextToken()) {
-            String key = parser.currentName();
-            if (key == null || entries.containsKey(key)) {
-                throw refuse("the key '" + key + "' is given twice");
+        while (events.next() instanceof NodeEvent name) {
+            if (!(value(name, depth + 1) instanceof YamlNode.Scalar(String key, int _))) {
+                throw refuse(name, "expected a key; templates such as {{name}} are not expanded");
             }
-            entries.put(key, value(parser.nextToken(), depth + 1));
+            if (entries.put(key, value((NodeEvent) events.next(), depth + 1)) != null) {
+                throw refuse(name, "the key '" + key + "' is given twice");
+            }
         }
         return entries;
     }
 
     private List<YamlNode> elements(int depth) {
         List<YamlNode> elements = new ArrayList<>();
-        for (JsonToken token = parser.nextToken();
-                token != JsonToken.END_ARRAY;
-                token = parser.nextToken()) {
-            elements.add(value(token, depth + 1));
+        while (events.next() instanceof NodeEvent element) {
+            elements.add(value(element, depth + 1));
         }
         return elements;
     }
 
-    private ConfigException refuse(String problem) {
-        return new ConfigException(place(fileName, parser.currentTokenLocation()) + ": " + problem);
+    private ConfigException refuse(Event event, String problem) {
+        return new ConfigException(fileName + ":" + line(event.getStartMark()) + ": " + problem);
     }
 
-    private static String place(String fileName, @Nullable TokenStreamLocation location) {
-        return location == null || location.getLineNr() < 1
-                ? fileName
-                : fileName + ":" + location.getLineNr();
-    }
-
-    private static ConfigException notYaml(JacksonException e, String fileName) {
-        String place = place(fileName, e.getLocation());
-        String problem = "cannot be read";
-        if (e.getCause() instanceof MarkedYamlEngineException marked) {
-            // Jackson points at the start of the construct; where it breaks off is what helps.
-            place =
-                    marked.getProblemMark()
-                            .map(mark -> fileName + ":" + (mark.getLine() + 1))
-                            .orElse(place);
-            problem = marked.getProblem();
-            if (problem.endsWith("but got {")) {
-                problem += "; inside { } or [ ], write \"${NAME}\" in quotes";
-            }
-        }
-        return new ConfigException(place + ": not YAML: " + problem);
+    private static int line(Optional<Mark> mark) {
+        return mark.map(Mark::getLine).orElse(0) + 1;
     }
 }

@@ -40,11 +40,11 @@ final class ArchiveQuestions {
 
     static final class Jobs extends Question {
         private final OptionSpec cancel =
-                OptionSpec.builder("--cancel")
-                        .type(Long.class)
-                        .paramLabel("JOB")
-                        .description("Cancel this job. The table that it fills is deleted.")
-                        .build();
+                Flags.option(
+                        "--cancel",
+                        Long.class,
+                        "JOB",
+                        "Cancel this job. The table that it fills is deleted.");
 
         Jobs(Terminal terminal) {
             super(
@@ -95,18 +95,15 @@ final class ArchiveQuestions {
                         .description("The name of the new table.")
                         .build();
         private final OptionSpec account =
-                OptionSpec.builder("--account")
-                        .type(String.class)
-                        .paramLabel("ID")
-                        .description("The account of both tables. Default: that of the access key.")
-                        .build();
+                Flags.option(
+                        "--account",
+                        String.class,
+                        "ID",
+                        "The account of both tables. Default: that of the access key.");
         private final OptionSpec wait =
-                OptionSpec.builder("--wait")
-                        .type(boolean.class)
-                        .defaultValue("false")
-                        .description(
-                                "Wait for the job's end. Exit with 0 only if the table is restored.")
-                        .build();
+                Flags.flag(
+                        "--wait",
+                        "Wait for the job's end. Exit with 0 only if the table is restored.");
 
         Restore(Terminal terminal) {
             super(

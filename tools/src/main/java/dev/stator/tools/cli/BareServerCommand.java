@@ -21,12 +21,11 @@ final class BareServerCommand implements Callable<Integer> {
                     .description("Listen on this port; 0, the default, takes any free one.")
                     .build();
     private final OptionSpec logDir =
-            OptionSpec.builder("--log-dir")
-                    .type(Path.class)
-                    .paramLabel("DIR")
-                    .description(
-                            "Answer a write once two of three files here have it, synced. Nothing is left of them.")
-                    .build();
+            Flags.option(
+                    "--log-dir",
+                    Path.class,
+                    "DIR",
+                    "Answer a write once two of three files here have it, synced. Nothing is left of them.");
 
     BareServerCommand(PrintStream out) {
         this.out = out;

@@ -44,18 +44,12 @@ final class CanaryCommand implements Callable<Integer> {
                     .description("From the start of a round to that of the next. Default: 1.")
                     .build();
     private final OptionSpec table =
-            OptionSpec.builder("--table")
-                    .type(String.class)
-                    .paramLabel("NAME")
-                    .description(
-                            "Use this table, create it if need be, and keep it. Default: a new table, which is deleted at the end.")
-                    .build();
-    private final OptionSpec json =
-            OptionSpec.builder("--json")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Print each report as one line of JSON.")
-                    .build();
+            Flags.option(
+                    "--table",
+                    String.class,
+                    "NAME",
+                    "Use this table, create it if need be, and keep it. Default: a new table, which is deleted at the end.");
+    private final OptionSpec json = Flags.flag("--json", "Print each report as one line of JSON.");
 
     CanaryCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.out = out;

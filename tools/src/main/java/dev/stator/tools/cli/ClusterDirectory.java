@@ -16,13 +16,12 @@ final class ClusterDirectory {
     private static final String PROGRAM_PROPERTY = "stator.program";
 
     private final OptionSpec option =
-            OptionSpec.builder("--dir")
-                    .type(Path.class)
-                    .paramLabel("DIR")
-                    .description(
-                            "An empty directory for data and logs, which stay there. By default a temporary"
-                                    + " one, which stays if something is found.")
-                    .build();
+            Flags.option(
+                    "--dir",
+                    Path.class,
+                    "DIR",
+                    "An empty directory for data and logs, which stay there. By default a temporary"
+                            + " one, which stays if something is found.");
 
     OptionSpec option() {
         return option;

@@ -39,25 +39,20 @@ final class ExportCommand implements Callable<Integer> {
                                     + " output.")
                     .build();
     private final OptionSpec format =
-            OptionSpec.builder("--format")
-                    .type(String.class)
-                    .paramLabel("NAME")
-                    .description(
-                            "jsonl, csv, tsv, or service for the folder that the service's export makes. Default: by the"
-                                    + " name of the file, else jsonl.")
-                    .build();
+            Flags.option(
+                    "--format",
+                    String.class,
+                    "NAME",
+                    "jsonl, csv, tsv, or service for the folder that the service's export makes. Default: by the"
+                            + " name of the file, else jsonl.");
     private final OptionSpec consistent =
-            OptionSpec.builder("--consistent")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Read all that was written before; costs twice as much.")
-                    .build();
+            Flags.flag("--consistent", "Read all that was written before; costs twice as much.");
     private final OptionSpec rate =
-            OptionSpec.builder("--rate")
-                    .type(Double.class)
-                    .paramLabel("N")
-                    .description("Read units a second at most. Default: what the server gives.")
-                    .build();
+            Flags.option(
+                    "--rate",
+                    Double.class,
+                    "N",
+                    "Read units a second at most. Default: what the server gives.");
     private final OptionSpec connections =
             OptionSpec.builder("--connections")
                     .type(Integer.class)
@@ -67,11 +62,7 @@ final class ExportCommand implements Callable<Integer> {
                     .build();
 
     private final OptionSpec restart =
-            OptionSpec.builder("--restart")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Begin anew, even if an interrupted export could go on.")
-                    .build();
+            Flags.flag("--restart", "Begin anew, even if an interrupted export could go on.");
 
     ExportCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.out = out;

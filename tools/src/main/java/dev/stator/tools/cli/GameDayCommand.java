@@ -33,12 +33,7 @@ final class GameDayCommand implements Callable<Integer> {
                     .paramLabel("SCENARIO")
                     .description("The scenarios to run, in this order. Default: all.")
                     .build();
-    private final OptionSpec list =
-            OptionSpec.builder("--list")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Print the scenarios, and run none.")
-                    .build();
+    private final OptionSpec list = Flags.flag("--list", "Print the scenarios, and run none.");
     private final OptionSpec report =
             OptionSpec.builder("--report")
                     .type(Path.class)

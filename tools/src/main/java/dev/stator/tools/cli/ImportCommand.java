@@ -1,5 +1,7 @@
 package dev.stator.tools.cli;
 
+import static dev.stator.tools.cli.Flags.flag;
+import static dev.stator.tools.cli.Flags.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.csv.CellType;
@@ -95,12 +97,11 @@ final class ImportCommand implements Callable<Integer> {
                             "Such as windows-1252, where a file is neither UTF-8 nor marked.")
                     .build();
     private final OptionSpec rate =
-            OptionSpec.builder("--rate")
-                    .type(Double.class)
-                    .paramLabel("N")
-                    .description(
-                            "Write units a second at most, indexes not counted. Default: what the server takes.")
-                    .build();
+            Flags.option(
+                    "--rate",
+                    Double.class,
+                    "N",
+                    "Write units a second at most, indexes not counted. Default: what the server takes.");
     private final OptionSpec badRows =
             path("--bad-rows", "Write rows that are refused there, as they are.");
     private final OptionSpec state =
@@ -124,13 +125,6 @@ final class ImportCommand implements Callable<Integer> {
         server = new ServerOptions(spec, environment);
     }
 
-    private static OptionSpec.Builder text(String name, String label, String description) {
-        return OptionSpec.builder(name)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description);
-    }
-
     private static OptionSpec.Builder texts(String name, String label, String description) {
         return OptionSpec.builder(name)
                 .type(String[].class)
@@ -141,19 +135,7 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private static OptionSpec path(String name, String description) {
-        return OptionSpec.builder(name)
-                .type(Path.class)
-                .paramLabel("FILE")
-                .description(description)
-                .build();
-    }
-
-    private static OptionSpec flag(String name, String description) {
-        return OptionSpec.builder(name)
-                .type(boolean.class)
-                .defaultValue("false")
-                .description(description)
-                .build();
+        return Flags.option(name, Path.class, "FILE", description);
     }
 
     CommandSpec spec() {

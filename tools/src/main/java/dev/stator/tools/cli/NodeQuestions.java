@@ -62,12 +62,9 @@ final class NodeQuestions {
                         .build();
 
         private final OptionSpec replicas =
-                OptionSpec.builder("--replicas")
-                        .type(boolean.class)
-                        .defaultValue("false")
-                        .description(
-                                "Judge the replicas alone, and not the archive and its backups.")
-                        .build();
+                Flags.flag(
+                        "--replicas",
+                        "Judge the replicas alone, and not the archive and its backups.");
 
         HealthCheck(Terminal terminal) {
             super(

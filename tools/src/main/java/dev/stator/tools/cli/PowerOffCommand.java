@@ -27,19 +27,16 @@ final class PowerOffCommand implements Callable<Integer> {
                     .description("How often the power is cut. Default: 20.")
                     .build();
     private final OptionSpec seed =
-            OptionSpec.builder("--seed")
-                    .type(Long.class)
-                    .paramLabel("N")
-                    .description("Of the faults and the load. By default another one each time.")
-                    .build();
+            Flags.option(
+                    "--seed",
+                    Long.class,
+                    "N",
+                    "Of the faults and the load. By default another one each time.");
     private final ClusterDirectory directory = new ClusterDirectory();
     private final OptionSpec omitLogSync =
-            OptionSpec.builder("--omit-log-sync")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Let the nodes acknowledge what is not synced, to see that it is found.")
-                    .build();
+            Flags.flag(
+                    "--omit-log-sync",
+                    "Let the nodes acknowledge what is not synced, to see that it is found.");
 
     PowerOffCommand(PrintStream out) {
         this.out = out;

@@ -24,13 +24,12 @@ final class ProfileReportCommand implements Callable<Integer> {
                     .build();
     private final OptionSpec requests = number("--requests", true, "How many requests it saw.");
     private final OptionSpec serverMicros =
-            OptionSpec.builder("--server-micros")
-                    .type(Double.class)
-                    .paramLabel("N")
-                    .description(
-                            "Processor time of the whole server for each request, as 'stator bench' told it: to"
-                                    + " tell what no sample shows.")
-                    .build();
+            Flags.option(
+                    "--server-micros",
+                    Double.class,
+                    "N",
+                    "Processor time of the whole server for each request, as 'stator bench' told it: to"
+                            + " tell what no sample shows.");
     private final OptionSpec top = number("--top", false, "List this many of the hottest methods.");
 
     ProfileReportCommand(PrintStream out) {

@@ -23,12 +23,7 @@ abstract class Question implements Callable<Integer> {
     final PrintStream out;
     private final CommandSpec spec;
     private final ServerOptions server;
-    private final OptionSpec json =
-            OptionSpec.builder("--json")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Print the answer as JSON.")
-                    .build();
+    private final OptionSpec json = Flags.flag("--json", "Print the answer as JSON.");
 
     /** Where a question prints, and the variables that it reads. */
     record Terminal(PrintStream out, Map<String, String> environment) {}

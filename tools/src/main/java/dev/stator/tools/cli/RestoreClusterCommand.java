@@ -1,5 +1,8 @@
 package dev.stator.tools.cli;
 
+import static dev.stator.tools.cli.Flags.flag;
+import static dev.stator.tools.cli.Flags.text;
+
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
@@ -89,21 +92,6 @@ final class RestoreClusterCommand implements Callable<Integer> {
                         "The nodes read the archive with their own endpoint, credentials and key file, and",
                         "change nothing in it.",
                         "");
-    }
-
-    private static OptionSpec.Builder text(String name, String label, String description) {
-        return OptionSpec.builder(name)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description);
-    }
-
-    private static OptionSpec flag(String name, String description) {
-        return OptionSpec.builder(name)
-                .type(boolean.class)
-                .defaultValue("false")
-                .description(description)
-                .build();
     }
 
     CommandLine commandLine() {

@@ -22,12 +22,9 @@ final class ScrubQuestion extends Question {
                     .description("Only those of this table and its indexes.")
                     .build();
     private final OptionSpec now =
-            OptionSpec.builder("--now")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Run a pass and wait for it. Exit with 0 only if it finds all copies equal.")
-                    .build();
+            Flags.flag(
+                    "--now",
+                    "Run a pass and wait for it. Exit with 0 only if it finds all copies equal.");
 
     ScrubQuestion(Terminal terminal) {
         super(

@@ -24,27 +24,24 @@ final class SigningOptions {
     private final Map<String, String> environment;
 
     private final OptionSpec profile =
-            OptionSpec.builder("--profile")
-                    .type(String.class)
-                    .paramLabel("NAME")
-                    .description(
-                            "Sign with this profile of the AWS tools. Default: the key in AWS_ACCESS_KEY_ID, else the profile"
-                                    + " AWS_PROFILE or default, else the key 'any'.")
-                    .build();
+            Flags.option(
+                    "--profile",
+                    String.class,
+                    "NAME",
+                    "Sign with this profile of the AWS tools. Default: the key in AWS_ACCESS_KEY_ID, else the profile"
+                            + " AWS_PROFILE or default, else the key 'any'.");
     private final OptionSpec region =
-            OptionSpec.builder("--region")
-                    .type(String.class)
-                    .paramLabel("NAME")
-                    .description(
-                            "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile, else us-east-1.")
-                    .build();
+            Flags.option(
+                    "--region",
+                    String.class,
+                    "NAME",
+                    "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile, else us-east-1.");
     private final OptionSpec authorities =
-            OptionSpec.builder("--ca-bundle")
-                    .type(Path.class)
-                    .paramLabel("FILE")
-                    .description(
-                            "Trust these certificates (PEM) with https. Default: AWS_CA_BUNDLE, else Java's.")
-                    .build();
+            Flags.option(
+                    "--ca-bundle",
+                    Path.class,
+                    "FILE",
+                    "Trust these certificates (PEM) with https. Default: AWS_CA_BUNDLE, else Java's.");
 
     SigningOptions(CommandSpec spec, Map<String, String> environment) {
         this.spec = spec;

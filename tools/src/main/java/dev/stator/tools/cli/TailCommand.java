@@ -25,19 +25,14 @@ final class TailCommand implements Callable<Integer> {
                     .description("The table; it must have a stream.")
                     .build();
     private final OptionSpec fromStart =
-            OptionSpec.builder("--from-start")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Begin with the oldest change that the stream still has.")
-                    .build();
+            Flags.flag("--from-start", "Begin with the oldest change that the stream still has.");
 
     private final OptionSpec streams =
-            OptionSpec.builder("--streams-endpoint")
-                    .type(String.class)
-                    .paramLabel("URL")
-                    .description(
-                            "Where to read the stream. Default: AWS_ENDPOINT_URL_DYNAMODB_STREAMS, else the host that DynamoDB has for it, else the endpoint.")
-                    .build();
+            Flags.option(
+                    "--streams-endpoint",
+                    String.class,
+                    "URL",
+                    "Where to read the stream. Default: AWS_ENDPOINT_URL_DYNAMODB_STREAMS, else the host that DynamoDB has for it, else the endpoint.");
 
     TailCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.err = err;

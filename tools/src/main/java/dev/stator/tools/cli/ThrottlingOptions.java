@@ -24,19 +24,15 @@ final class ThrottlingOptions {
                             "off, report (count only) or provisioned. It is stored, and wins over --throttling.")
                     .build();
     private final OptionSpec account =
-            OptionSpec.builder("--account")
-                    .type(String.class)
-                    .paramLabel("ID")
-                    .description(
-                            "Change the quotas of this account. Default: of all that have none of their own.")
-                    .build();
+            Flags.option(
+                    "--account",
+                    String.class,
+                    "ID",
+                    "Change the quotas of this account. Default: of all that have none of their own.");
     private final OptionSpec reset =
-            OptionSpec.builder("--reset")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Return to the defaults and the configured mode. With --account: drop its own quotas.")
-                    .build();
+            Flags.flag(
+                    "--reset",
+                    "Return to the defaults and the configured mode. With --account: drop its own quotas.");
 
     /** By the members of the request. */
     private final Map<String, OptionSpec> numbers = new LinkedHashMap<>();

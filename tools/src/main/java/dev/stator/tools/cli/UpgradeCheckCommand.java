@@ -31,12 +31,11 @@ final class UpgradeCheckCommand implements Callable<Integer> {
                     .description("Check again and again for so long, until the verdict is go.")
                     .build();
     private final OptionSpec state =
-            OptionSpec.builder("--state")
-                    .type(Path.class)
-                    .paramLabel("FILE")
-                    .description(
-                            "Keep the figures of passed checks here. Default: a file for the cluster in ~/.local/state/stator.")
-                    .build();
+            Flags.option(
+                    "--state",
+                    Path.class,
+                    "FILE",
+                    "Keep the figures of passed checks here. Default: a file for the cluster in ~/.local/state/stator.");
     private final OptionSpec factor =
             OptionSpec.builder("--latency-factor")
                     .type(double.class)
@@ -45,18 +44,10 @@ final class UpgradeCheckCommand implements Callable<Integer> {
                     .description("How many times longer calls may take than before. Default: 2.")
                     .build();
     private final OptionSpec accept =
-            OptionSpec.builder("--accept")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description(
-                            "Forget earlier checks, and take the present errors and latency as normal.")
-                    .build();
-    private final OptionSpec json =
-            OptionSpec.builder("--json")
-                    .type(boolean.class)
-                    .defaultValue("false")
-                    .description("Print the answer as JSON.")
-                    .build();
+            Flags.flag(
+                    "--accept",
+                    "Forget earlier checks, and take the present errors and latency as normal.");
+    private final OptionSpec json = Flags.flag("--json", "Print the answer as JSON.");
 
     UpgradeCheckCommand(PrintStream out, Map<String, String> environment) {
         this.out = out;
