@@ -61,6 +61,13 @@ class RecoveryHistoryTest {
     }
 
     @Test
+    void clocksThatJumpBeyondThePeriodOfATableExpireNothing() {
+        assertThat(run(3_000_053, RunOptions.DEFAULT.withStrikes(1)).violations())
+                .as("./stator-simulator --seed 3000053")
+                .isEmpty();
+    }
+
+    @Test
     void oneSeedIsOneHistory() {
         long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
         RunOptions options = RunOptions.DEFAULT.withStrikes(1);

@@ -348,6 +348,13 @@ final class Incidents {
     }
 
     private void runBehind() {
+        if (random.nextInt(3) == 0) {
+            // Downtime leaves the time of retention behind.
+            site.stop();
+            api.pass(Duration.ofMinutes(20));
+            site.start();
+            api.pass(Duration.ofMinutes(random.nextInt(2) * 3L));
+        }
         Keeping right = site.archive().keeping();
         Duration error = site.any(CLOCK_ERRORS);
         if (error.equals(CLOCK_ERRORS.getFirst()) && random.nextBoolean()) {

@@ -58,6 +58,9 @@ final class EpochClaim {
     /** This tenure's last reading of a wall clock below the highest on record, or zero. */
     private long behindMillis;
 
+    /** The end of an earlier epoch that the wall clock has jumped back to, or zero. */
+    private long returnedMillis;
+
     /** The epochs that were left before the feature level allowed to record them. */
     private final List<EarlierEpoch> unrecorded = new ArrayList<>();
 
@@ -122,16 +125,14 @@ final class EpochClaim {
     private long leftMillis(EpochRecord left) {
         long nowMillis = context.wallMillis();
         long end = Math.max(left.sinceMillis(), left.seen().untilMillis()) + READING_MILLIS_MAX;
-        var before = left.earlier().stream().mapToLong(EarlierEpoch::steadyMillis);
+        var before = left.earlier().stream().mapToLong(each -> each.seen().untilMillis());
         return before.anyMatch(millis -> end < millis && millis <= nowMillis) ? 0 : nowMillis;
     }
 
     /** Returns whether the epoch has believed a slow clock, and offers its predecessor's time. */
     boolean hasRepeated(ArchiveStatus.Window window) {
-        return record().earlier().reversed().stream()
-                .limit(1)
-                .filter(last -> last.leftMillis() > record().sinceMillis() + READING_MILLIS_MAX)
-                .anyMatch(last -> window.contains(last.steadyMillis() * 1_000));
+        return record().sinceMillis() < returnedMillis
+                && window.earliestMicros() < TimeUnit.MILLISECONDS.toMicros(returnedMillis);
     }
 
     /**
@@ -139,12 +140,18 @@ final class EpochClaim {
      */
     private EarlierEpoch confirmed(EarlierEpoch earlier) {
         long shownMillis = behindMillis == 0 ? record().clock().lastMillis() : behindMillis;
-        return earlier.isAboveClock()
-                        && Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX
-                        && shownMillis + READING_MILLIS_MAX < earlier.steadyMillis()
-                        && earlier.steadyMillis() <= context.wallMillis()
-                ? earlier.leftAt(context.wallMillis())
-                : earlier;
+        long until = earlier.seen().untilMillis();
+        if (!earlier.isAboveClock(until)
+                || until <= shownMillis + READING_MILLIS_MAX
+                || until > context.wallMillis()) {
+            return earlier;
+        }
+        boolean isSoon = Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX;
+        boolean isFirst = record().clock().highestMillis() < until + BEHIND_MILLIS_MAX;
+        if (isFirst && (isSoon || !earlier.damage().cause().isEmpty())) {
+            returnedMillis = until;
+        }
+        return isSoon ? earlier.leftAt(context.wallMillis()) : earlier;
     }
 
     /** Reads the wall clock, and returns whether a write of the record would note a new doubt. */
@@ -163,7 +170,8 @@ final class EpochClaim {
     }
 
     private ClockReadings clock(List<EarlierEpoch> earlier, boolean beginsEpoch) {
-        long reached = earlier.stream().mapToLong(EarlierEpoch::steadyMillis).max().orElse(0);
+        long reached =
+                earlier.stream().mapToLong(each -> each.seen().untilMillis()).max().orElse(0);
         return record().clock().next(context.wallMillis(), reached, gapEndMillis, beginsEpoch);
     }
 

@@ -78,10 +78,17 @@ public record EpochHistory(
                 List.copyOf(candidates),
                 seen.manifest(),
                 backups.stream().map(EpochHistory::pinOf).toList(),
-                earlier.map(EarlierEpoch::untilMicros)
+                earlier.map(this::leftMicros)
                         .filter(left ->
                                 TimeUnit.MILLISECONDS.toMicros(seen.untilMillis()) - left
                                         > Dating.SHORT_JUMP_MICROS));
+    }
+
+    /** Returns what the clock showed when the next epoch began, even if it has returned since. */
+    private long leftMicros(EarlierEpoch earlier) {
+        List<EarlierEpoch> all = record.earlier();
+        int next = all.indexOf(earlier) + 1;
+        return 1_000 * (next < all.size() ? all.get(next).sinceMillis() : record.sinceMillis());
     }
 
     private List<String> formerPlaces() {
@@ -129,6 +136,7 @@ public record EpochHistory(
     Optional<Found> usable(EarlierEpoch earlier) {
         return checkOf(earlier)
                 .found()
+                .filter(_ -> !isAboveClock(earlier))
                 .filter(found -> found.isChecked() || earlier.damage().cause().isEmpty());
     }
 
@@ -229,10 +237,11 @@ public record EpochHistory(
                                     Math.min(loss.toMicros(), earlier.untilMicros()),
                                     loss.cause()));
         }
+        EarlierEpoch.Seen seen = earlier.seen();
+        long reached = isAboveClock(earlier) ? seen.untilMillis() : seen.retentionMillis();
         long toMicros =
-                earlier.wasMissing() || earlier.isAboveClock()
-                        ? TimeUnit.MILLISECONDS.toMicros(
-                                Math.max(earlier.leftMillis(), earlier.steadyMillis()))
+                earlier.wasMissing() || isAboveClock(earlier)
+                        ? TimeUnit.MILLISECONDS.toMicros(Math.max(earlier.leftMillis(), reached))
                         : earlier.untilMicros();
         return absence(earlier)
                 .or(() ->
@@ -253,7 +262,15 @@ public record EpochHistory(
         if (check.contents().orElse(null) instanceof Missing(String cause)) {
             return Optional.of(cause);
         }
-        return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> earlier.isAboveClock());
+        return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> isAboveClock(earlier));
+    }
+
+    /** The check cuts the windows where a jump ahead explains that they end above the clock. */
+    private boolean isAboveClock(EarlierEpoch earlier) {
+        return earlier.isAboveClock(earlier.seen().untilMillis())
+                && checkOf(earlier).found().stream()
+                        .flatMap(found -> found.windows().values().stream())
+                        .anyMatch(window -> earlier.isAboveClock(window.latestMicros() / 1_000));
     }
 
     /** Returns whether an epoch's store fails, and no window waits for it. */

@@ -294,7 +294,7 @@ final class OtherEpochs {
                 found.where().place(),
                 known.manifest(),
                 Math.max(known.untilMillis(), endMillis),
-                Math.max(known.retentionMillis(), Math.min(endMillis, found.retentionMillis())));
+                known.retentionMillis());
     }
 
     /**

@@ -64,8 +64,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
             Map<TableId, Window> windows,
             List<Loss> losses,
             Map<Pin, String> pins,
-            List<TenureEnd> ends,
-            long retentionMillis)
+            List<TenureEnd> ends)
             implements Contents {}
 
     public Optional<Found> found() {

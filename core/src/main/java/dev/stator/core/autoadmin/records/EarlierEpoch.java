@@ -95,25 +95,15 @@ public record EarlierEpoch(
         return new EarlierEpoch(epoch, sinceMillis, millis, wasMissing, seen, damage);
     }
 
-    /** Returns the latest time that the epoch is known to have reached without a jump. */
-    public long steadyMillis() {
-        return Math.min(seen.untilMillis(), seen.retentionMillis());
-    }
-
-    /**
-     * Returns whether it was left by a clock far below its own, and no jump ahead explains that.
-     */
-    public boolean isAboveClock() {
+    /** Returns whether a time lies far above the clock by which the epoch was left. */
+    public boolean isAboveClock(long millis) {
         return leftMillis > 0
-                && steadyMillis() - leftMillis
-                        > Math.max(
-                                TimeUnit.MICROSECONDS.toMillis(Dating.SHORT_JUMP_MICROS),
-                                seen.untilMillis() - steadyMillis());
+                && TimeUnit.MILLISECONDS.toMicros(millis - leftMillis) > Dating.SHORT_JUMP_MICROS;
     }
 
     /** Returns whether the longest window has passed the epoch. */
     public boolean hasExpired(long nowMillis) {
-        return nowMillis - Math.max(leftMillis, steadyMillis())
+        return nowMillis - Math.max(leftMillis, seen.retentionMillis())
                 > TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX);
     }
 

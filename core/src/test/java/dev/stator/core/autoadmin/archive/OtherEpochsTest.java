@@ -128,8 +128,7 @@ class OtherEpochsTest implements OldArchivePort {
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
                         Map.of(),
-                        List.of(),
-                        endMillis));
+                        List.of()));
     }
 
     private boolean has(long millis) {
@@ -294,7 +293,6 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     private void leaveWithClockBehind(long millis) {
-        store.retentionMillis = SmallWorld.WALL_MILLIS;
         long first = begin();
         world.wallAheadMillis = -millis;
         moveTo("wrong", 0);
@@ -336,5 +334,16 @@ class OtherEpochsTest implements OldArchivePort {
         succeed();
         assertThat(losses().losses()).isEmpty();
         assertThat(listing().status().orElseThrow().lastError()).isEmpty();
+    }
+
+    @Test
+    void anEpochThatHasBelievedASlowClockIsLeftWhenThatReturns() {
+        leaveWithClockBehind(TimeUnit.HOURS.toMillis(1));
+        long shown = store.publishedMillis * 1000;
+        store.windows = List.of(new Window(TableId.NONE, shown, shown + 999, List.of()));
+        world.wallAheadMillis = 0;
+        world.run(3_000);
+
+        assertThat(listing().epoch().orElseThrow().cause()).contains("a wall clock was wrong");
     }
 }

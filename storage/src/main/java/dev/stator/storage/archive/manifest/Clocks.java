@@ -74,26 +74,17 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
     }
 
     /**
-     * Returns since when the times may be ahead, if a right clock showed this one after them all.
+     * Returns where the log has skipped a right clock's time, or as much as it is ahead of that.
      */
     public long aheadSince(long rightMicros) {
         long since = Long.MAX_VALUE;
         for (Group group : groups) {
             long ahead = group.latestMicros() - rightMicros;
-            if (ahead > Dating.SHORT_JUMP_MICROS) {
-                since =
-                        Math.min(
-                                since,
-                                group.silences().stream()
-                                        .filter(gap ->
-                                                gap.fromMicros() <= rightMicros
-                                                        && gap.toMicros()
-                                                                > Math.min(
-                                                                        rightMicros,
-                                                                        gap.fromMicros() + ahead))
-                                        .mapToLong(Gap::fromMicros)
-                                        .max()
-                                        .orElse(0));
+            for (Gap gap : ahead > Dating.SHORT_JUMP_MICROS ? group.silences() : List.<Gap>of()) {
+                long beyond = gap.toMicros() - gap.fromMicros() - ahead;
+                if (gap.contains(rightMicros) || Math.abs(beyond) < Dating.SHORT_JUMP_MICROS) {
+                    since = Math.min(since, gap.fromMicros());
+                }
             }
         }
         return since;

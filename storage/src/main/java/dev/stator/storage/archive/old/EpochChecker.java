@@ -271,11 +271,11 @@ final class EpochChecker implements AutoCloseable {
     }
 
     /** No mark tells an epoch that was left that its clock was ahead. */
-    private Optional<Window> windowOf(TableHistory table) {
+    private Optional<Window> windowOf(TableHistory table, TableHistory system) {
         long end =
                 begun.order()
                         .correctedMicros()
-                        .map(table.clocks()::aheadSince)
+                        .map(system.clocks()::aheadSince)
                         .orElse(Long.MAX_VALUE);
         return table.window(0)
                 .filter(all -> all.earliestMicros() < end)
@@ -293,7 +293,8 @@ final class EpochChecker implements AutoCloseable {
         Map<Pin, String> known = new HashMap<>();
         String here = "the folder %s in %s".formatted(folder(), view.old().place());
         for (TableHistory table : view.manifest().tables()) {
-            Optional<Window> window = windowOf(table);
+            Optional<Window> window =
+                    windowOf(table, view.manifest().table(TableId.NONE).orElse(table));
             window.ifPresent(found -> windows.put(table.id(), found));
             Losses lost = new Losses(view.manifest(), table);
             losses.addAll(lost.ofWindow(0));
@@ -328,8 +329,7 @@ final class EpochChecker implements AutoCloseable {
                         windows,
                         losses,
                         pins,
-                        view.manifest().sharing().ends(),
-                        TimeUnit.MICROSECONDS.toMillis(view.manifest().head().retentionMicros()));
+                        view.manifest().sharing().ends());
         if (readsParts) {
             end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
         } else {

@@ -269,7 +269,7 @@ public final class Inventory {
             history =
                     new EpochHistory(
                             EpochRecord.NONE
-                                    .begunBy(epoch, 0, "")
+                                    .begunBy(epoch, view.manifest().beganMicros() / 1_000, "")
                                     .with(EarlierEpoch.Seen.NEVER, earlier),
                             List.of(view.old().place()),
                             checks);
