@@ -33,11 +33,15 @@ final class YamlDocument {
     private final Iterator<Event> events;
     private final String fileName;
 
+    /** Names a likely cause of an error that the eye cannot see. */
+    private final String invisible;
+
     private YamlDocument(String text, String fileName) {
         // The library fails where a surrogate pair crosses the end of its buffer.
         LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
         this.events = new Parse(settings).parseString(text).iterator();
         this.fileName = fileName;
+        this.invisible = text.contains("\u00a0") ? "; the file has a no-break space (U+00A0)" : "";
     }
 
     /** The top-level mapping; an empty document is an empty mapping. */
@@ -47,13 +51,14 @@ final class YamlDocument {
 
     /** The same, where a list at the top level stands for a mapping with this one key. */
     static YamlNode.Mapping parseList(String text, String fileName, @Nullable String key) {
+        YamlDocument document = new YamlDocument(text, fileName);
         try {
-            return new YamlDocument(text, fileName).document(key);
+            return document.document(key);
         } catch (MarkedYamlEngineException e) {
             String advice =
                     e.getProblem().endsWith("but got {")
                             ? "; inside { } or [ ], write \"${NAME}\" in quotes"
-                            : "";
+                            : document.invisible;
             throw new ConfigException(
                     fileName
                             + ":"
@@ -137,7 +142,8 @@ final class YamlDocument {
     }
 
     private ConfigException refuse(Event event, String problem) {
-        return new ConfigException(fileName + ":" + line(event.getStartMark()) + ": " + problem);
+        return new ConfigException(
+                fileName + ":" + line(event.getStartMark()) + ": " + problem + invisible);
     }
 
     private static int line(Optional<Mark> mark) {

@@ -151,4 +151,9 @@ nodes:
         assertThatThrownBy(() -> read(key + ": ftp://store/a_b"))
                 .hasMessageNotContaining("underscore");
     }
+
+    @Test
+    void aNoBreakSpaceIsNamed() {
+        assertThatThrownBy(() -> read("port:\u00a08000")).hasMessageContaining("no-break space");
+    }
 }
