@@ -68,6 +68,13 @@ class RecoveryHistoryTest {
     }
 
     @Test
+    void aTableThatWasTooLargeGetsAWindowAgainThoughItsBackupIsDatedAhead() {
+        assertThat(run(3_000_243, RunOptions.DEFAULT).violations())
+                .as("./stator-simulator --seed 3000243")
+                .isEmpty();
+    }
+
+    @Test
     void oneSeedIsOneHistory() {
         long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
         RunOptions options = RunOptions.DEFAULT.withStrikes(1);

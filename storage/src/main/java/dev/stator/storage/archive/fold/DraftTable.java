@@ -498,6 +498,7 @@ final class DraftTable {
         }
         long lastMicros = pins.getLast();
         ended.replaceAll(span -> span.to(Math.min(span.toMicros(), lastMicros)));
-        forgetBefore(lastMicros + 1);
+        // The last pin may be far ahead, and would keep a new window from beginning.
+        forgetBefore(ended.stream().mapToLong(Span::toMicros).max().orElse(0) + 1);
     }
 }
