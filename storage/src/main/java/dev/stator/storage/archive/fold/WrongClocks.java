@@ -106,7 +106,10 @@ final class WrongClocks {
             }
             chain.clock().refuse(new Refusal(lsn, gap));
             // As in older groups, writes below this time are late, and marks below it end no gap.
-            chain.add(new Chain.Mark(lsn, Math.min(end - 1, reached)));
+            long settled = Math.min(end - 1, reached);
+            // No leader has promised that time, so it stays refused wherever the gap ends.
+            refuse(table, chain, lsn, new Gap(gap.fromMicros(), settled + 1));
+            chain.add(new Chain.Mark(lsn, settled));
         }
     }
 

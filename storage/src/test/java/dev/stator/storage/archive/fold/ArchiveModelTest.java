@@ -64,6 +64,11 @@ class ArchiveModelTest {
         }
     }
 
+    @Test
+    void aSpanThatBeginsInAGapOffersNoMomentBeyondItsLeadersMark() throws IOException {
+        new History(1232016332404932307L).run();
+    }
+
     private record Deposed(Archivist archivist, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archivist merges and deletes. */
