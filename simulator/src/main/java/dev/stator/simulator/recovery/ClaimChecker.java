@@ -116,8 +116,11 @@ final class ClaimChecker {
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
-            failure.ifPresent(
-                    why -> lost.add(reported(moment + " is lost: " + why, moment.isAmong(losses))));
+            boolean mayBeRefused = promises.mayBeRefused(moment, api.nowMillis());
+            failure.filter(why -> !(mayBeRefused && why.contains("clock was wrong")))
+                    .ifPresent(why ->
+                            lost.add(
+                                    reported(moment + " is lost: " + why, moment.isAmong(losses))));
         }
         promises.tables.forEach(table -> checkWindow(table, listing));
         return lost;

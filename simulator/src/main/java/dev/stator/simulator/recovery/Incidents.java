@@ -319,6 +319,9 @@ final class Incidents {
             case 1 -> replaceTable(() -> api.pass(wrongFor));
             default -> {}
         }
+        if (error.isPositive()) {
+            site.promises.aheadMillis.put(rightMillis, rightMillis + error.toMillis());
+        }
         api.until("right clocks", () -> api.nowMillis() > rightMillis);
         site.writer.burst(BURST);
         times.add(api.nowMillis());
