@@ -75,8 +75,10 @@ class ManualTest {
     }
 
     @Test
-    void thePageOfMetricsHasExactlyThoseOfTheCode() throws IOException {
-        String page = prose(DOCS.resolve("operate/metrics.md"));
+    void thePagesOfMetricsHaveExactlyThoseOfTheCode() throws IOException {
+        String page =
+                prose(DOCS.resolve("operate/metrics.md"))
+                        + prose(DOCS.resolve("operate/overload.md"));
         assertThat(found(Pattern.compile("`(stator_\\w+?)(?:_total)?[`{]"), page))
                 .isEqualTo(found(Pattern.compile("\"(stator_\\w+?)(?:_total)?\""), mainSources()));
     }

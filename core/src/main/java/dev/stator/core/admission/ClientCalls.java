@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * calls wait here, where the order is fair, and not for the WAL or for a reader. An account that is
  * alone has no window.
  *
- * <p>A call is refused for overload if it waits in a {@link StandingQueue}. A call that has spent
- * half of its time waiting is not begun either. It would likely end after its deadline, with an
- * outcome that the client cannot know. Its router retries if there is time.
+ * <p>A call that has spent half of its time waiting is not begun. It would likely end after its
+ * deadline, with an outcome that the client cannot know.
  */
 public final class ClientCalls {
     /** The answer to a call for which the queue has no memory. */
@@ -38,13 +37,21 @@ public final class ClientCalls {
     public static final int JOBS_PART = 16;
 
     /** About 600 small writes, six of the largest, eight full pages, or 4,000 gets. */
-    static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    public static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** A call leaves its window after this time, so that a stalled partition stalls no others. */
     static final long IN_WINDOW_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** A longer time to begin a call is more likely a pause of the thread than the call's work. */
     static final long MEASURED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** A call may wait for this part of the time that it has left. */
+    public static final int WAIT_PART = 2;
+
+    /**
+     * A call that is refused after a shorter wait has lost its time elsewhere, and may be retried.
+     */
+    private static final long SHORT_WAIT_MILLIS = 1_000;
 
     /** What a call takes in memory besides its bytes on the wire. */
     private static final int CALL_BYTES = 256;
@@ -74,7 +81,7 @@ public final class ClientCalls {
     /** The calls of one account and kind. Its other calls pass them while their window is full. */
     private static final class Lane {
         final Queue<Waiting> waiting = new ArrayDeque<>();
-        final StandingQueue standing = new StandingQueue();
+
         long windowNanos;
 
         /**
@@ -220,10 +227,10 @@ public final class ClientCalls {
         waitingBytes -= arrival.memoryBytes();
         long waitedNanos = nowNanos - arrival.atNanos();
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
-        boolean isOverloaded = lane.standing.refuses(waitedNanos, nowNanos);
-        if (isOverloaded || waitedMillis * 2 > arrival.call().timeLeftMillis()) {
+        if (waitedMillis * WAIT_PART > arrival.call().timeLeftMillis()) {
             refused++;
-            sender.accept(arrival.refusal(isOverloaded ? OVERLOADED : TOO_LATE));
+            sender.accept(
+                    arrival.refusal(waitedMillis > SHORT_WAIT_MILLIS ? OVERLOADED : TOO_LATE));
             return null;
         }
         if (company.isShared()) {

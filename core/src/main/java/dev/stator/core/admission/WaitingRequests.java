@@ -1,41 +1,55 @@
 package dev.stator.core.admission;
 
-import java.util.ArrayDeque;
+import dev.stator.core.metering.RequestOutcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Queue;
+import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that one thread of a router has read, and has not parsed yet. Each account is a flow
- * of a {@link FairQueue}, and is charged the time that the thread took to begin its requests.
+ * The requests that one thread of a router has read, and has not parsed yet. A request is refused
+ * for overload when it has waited here for too long.
  *
- * <p>An account's long requests also have a <i>window</i>: no more of them are begun while those
- * that are not answered have {@link #WINDOW_BYTES}. So they wait here, and not in the connections
- * between nodes, where the calls of other accounts would wait behind them.
+ * <p>Each account is a flow of a {@link FairQueue}, and is charged the time that the thread took to
+ * begin its requests. It has a queue and a {@link RequestWindow} for each {@link RequestKind}, and
+ * its queues take turns.
  *
  * @param <T> a request. The owner bounds their number and their memory
  */
 public final class WaitingRequests<T> {
-    /** A request with a body of this length is long. */
-    public static final int LONG_BYTES = 16 << 10;
+    /** How often {@link #onTick} is due while requests wait. */
+    public static final long TICK_MILLIS = 50;
 
-    static final long WINDOW_BYTES = 2 << 20;
+    /** A request may wait so long in a queue that grows, and twice as long at most. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** A request from its arrival until its answer. */
+    /** For how long a refusal, or a client that has given up, is remembered. */
+    private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The state of one queue. */
+    public record Status(
+            RequestKind kind, int window, int inFlight, int waiting, long waitNanosMax) {}
+
+    /** A request from its arrival until its work ends. */
     public final class Turn {
         private final T request;
-        private final Account account;
-        private final long number = arrivals++;
-        private final int bodyBytes;
+        private final Lane lane;
         private final long arrivedAtNanos;
+        private final long begunBefore;
         private long begunAtNanos;
-        private boolean isRefused;
+        private int load;
+        private boolean isInWindow;
 
-        private Turn(T request, Account account, int bodyBytes, long nowNanos) {
+        private Turn(T request, Lane lane, long nowNanos) {
             this.request = request;
-            this.account = account;
-            this.bodyBytes = bodyBytes;
+            this.lane = lane;
+            this.begunBefore = lane.begun;
             this.arrivedAtNanos = nowNanos;
         }
 
@@ -43,105 +57,231 @@ public final class WaitingRequests<T> {
             return request;
         }
 
-        /** Whether it has waited in a {@link StandingQueue}, and is to be refused for overload. */
-        public boolean isRefused() {
-            return isRefused;
+        /**
+         * Begins the request if nothing is before it. Otherwise the caller lets it {@link #await}.
+         */
+        public boolean tryBegin() {
+            if (lane.waiting.isEmpty() && lane.window.hasRoom()) {
+                begin(arrivedAtNanos);
+            }
+            return isInWindow;
         }
 
-        /** The thread took this time to begin or to refuse the request. */
+        /** Lets the request wait until {@link #next} returns it, or it is refused. */
+        public void await() {
+            lane.waiting.add(this);
+            lane.relist();
+        }
+
+        private void begin(long nowNanos) {
+            isInWindow = true;
+            begunAtNanos = nowNanos;
+            load = lane.window.begin(nowNanos);
+            lane.begun++;
+        }
+
+        /** The thread took this time to begin the request. */
         public void took(long nanos) {
-            account.flow.charge(Math.max(0, nanos));
+            lane.account.flow.charge(Math.max(0, nanos));
         }
 
-        /** The request is answered or given up. Further calls do nothing. */
-        public void end() {
-            if (bodyBytes >= LONG_BYTES && inWindows.remove(this)) {
-                account.windowBytes -= bodyBytes;
-                account.tellQueue();
+        /** The client has hung up. A request that still waits is refused. */
+        public void giveUp(long nowNanos) {
+            boolean waits = lane.waiting.contains(this);
+            if (waits || (isInWindow && begunAtNanos - arrivedAtNanos > nowNanos - begunAtNanos)) {
+                lane.patienceNanos = nowNanos - arrivedAtNanos;
+                lane.gaveUpAtNanos = nowNanos;
+            }
+            if (waits) {
+                refuse();
+            }
+        }
+
+        private void refuse() {
+            leave();
+            refusals.accept(request);
+        }
+
+        /**
+         * The request holds up no other from now on. Only a success or a failure tells of the load.
+         */
+        public void end(RequestOutcome outcome, long nowNanos) {
+            if (isInWindow && outcome == RequestOutcome.SUCCESS) {
+                lane.window.served(load, begunAtNanos, nowNanos);
+            } else if (isInWindow && outcome == RequestOutcome.FAILED) {
+                lane.window.failed(load, begunAtNanos);
+            }
+            leave();
+        }
+
+        private void leave() {
+            boolean hasQueue = !lane.waiting.isEmpty();
+            if (isInWindow) {
+                isInWindow = false;
+                lane.window.leave();
+            } else if (hasQueue) {
+                lane.waiting.remove(this);
+            }
+            if (hasQueue) {
+                lane.relist();
             }
         }
     }
 
     private final class Lane {
-        final Queue<Turn> turns = new ArrayDeque<>();
-        final StandingQueue standing = new StandingQueue();
+        final Account account;
+        final RequestWindow window;
+        final SequencedSet<Turn> waiting = new LinkedHashSet<>();
 
-        long firstNumber() {
-            Turn first = turns.peek();
-            return first == null ? Long.MAX_VALUE : first.number;
+        /** After which time a client has last given up because of this queue. */
+        long patienceNanos;
+
+        long gaveUpAtNanos;
+        long begun;
+
+        Lane(Account account, RequestKind kind) {
+            this.account = account;
+            this.window = new RequestWindow(kind.firstWindow());
+        }
+
+        /**
+         * The queue of a fixed number of clients does not grow. A slow operation's window needs
+         * time to.
+         */
+        long waitNanosMax() {
+            boolean grows =
+                    waiting.isEmpty()
+                            || 2L * waiting.size() > 3 * (begun - waiting.getFirst().begunBefore);
+            return WAIT_NANOS + (grows ? Math.min(WAIT_NANOS, 2 * window.tookNanos()) : WAIT_NANOS);
+        }
+
+        void refuseOverdue(long nowNanos) {
+            while (!waiting.isEmpty()
+                    && nowNanos - waiting.getFirst().arrivedAtNanos > waitNanosMax()) {
+                hasRefused = true;
+                refusedAtNanos = nowNanos;
+                waiting.getFirst().refuse();
+            }
+        }
+
+        /**
+         * While clients give up, the oldest request is about to be given up too, so the newest goes
+         * first. One that has outlasted them has a patient client, and keeps its place.
+         */
+        Turn take(long nowNanos) {
+            long ageNanos = nowNanos - waiting.getFirst().arrivedAtNanos;
+            boolean isDoomed =
+                    nowNanos - gaveUpAtNanos < LATELY_NANOS
+                            && ageNanos < patienceNanos + patienceNanos / 4;
+            return isDoomed ? waiting.removeLast() : waiting.removeFirst();
+        }
+
+        void relist() {
+            if (waiting.isEmpty()) {
+                backlogged.remove(this);
+            } else {
+                backlogged.add(this);
+            }
+            if (waiting.isEmpty() || !window.hasRoom()) {
+                account.ready.remove(this);
+            } else {
+                account.ready.add(this);
+            }
+            account.flow.setReady(!account.ready.isEmpty());
         }
     }
 
     private final class Account {
         final FairQueue<Account>.Flow flow = queue.newFlow(this, 1);
-        final Lane shorts = new Lane();
-        final Lane longs = new Lane();
-        long windowBytes;
+        final Map<RequestKind, Lane> lanes = new LinkedHashMap<>();
+
+        /** The lanes that can begin a request, in the order of their turns. */
+        final SequencedSet<Lane> ready = new LinkedHashSet<>();
 
         boolean isIdle() {
-            return windowBytes == 0 && shorts.turns.isEmpty() && longs.turns.isEmpty();
-        }
-
-        /** Short requests pass the long ones while the window is full. */
-        Lane nextLane() {
-            return windowBytes < WINDOW_BYTES && longs.firstNumber() < shorts.firstNumber()
-                    ? longs
-                    : shorts;
-        }
-
-        void tellQueue() {
-            flow.setReady(!nextLane().turns.isEmpty());
+            return lanes.values().stream()
+                    .allMatch(lane -> lane.waiting.isEmpty() && lane.window.inFlight() == 0);
         }
     }
 
+    private final Consumer<T> refusals;
     private final FairQueue<Account> queue = new FairQueue<>();
     private final TrackedAccounts<Account> accounts =
             new TrackedAccounts<>(_ -> new Account(), Account::isIdle);
+    private final Set<Lane> backlogged = new LinkedHashSet<>();
+    private boolean hasRefused;
+    private long refusedAtNanos;
 
-    /** The oldest come first. */
-    private final SequencedSet<Turn> inWindows = new LinkedHashSet<>();
-
-    private long arrivals;
-    private int waiting;
-
-    public void add(T request, long accountNumber, int bodyBytes, long nowNanos) {
-        Account account = accounts.of(accountNumber);
-        Lane lane = bodyBytes >= LONG_BYTES ? account.longs : account.shorts;
-        lane.turns.add(new Turn(request, account, bodyBytes, nowNanos));
-        waiting++;
-        account.tellQueue();
+    /**
+     * @param refusals takes the requests that are not begun; it may call back
+     */
+    public WaitingRequests(Consumer<T> refusals) {
+        this.refusals = refusals;
     }
 
-    /** Takes the request whose turn it is. Returns null if all that wait have a full window. */
+    public Turn arrive(T request, long accountNumber, RequestKind kind, long nowNanos) {
+        hasRefused &= nowNanos - refusedAtNanos < LATELY_NANOS;
+        Account account = accounts.of(accountNumber);
+        return new Turn(
+                request,
+                account.lanes.computeIfAbsent(kind, _ -> new Lane(account, kind)),
+                nowNanos);
+    }
+
+    /** Begins the request whose turn it is. Returns null if all that wait have a full window. */
     public @Nullable Turn next(long nowNanos) {
-        while (!inWindows.isEmpty()
-                && nowNanos - inWindows.getFirst().begunAtNanos
-                        >= ClientCalls.IN_WINDOW_NANOS_MAX) {
-            inWindows.getFirst().end();
-        }
         Account account = queue.next();
         if (account == null) {
             return null;
         }
-        Lane lane = account.nextLane();
-        Turn turn = lane.turns.remove();
-        waiting--;
-        turn.begunAtNanos = nowNanos;
-        turn.isRefused = lane.standing.refuses(nowNanos - turn.arrivedAtNanos, nowNanos);
-        if (!turn.isRefused && turn.bodyBytes >= LONG_BYTES) {
-            inWindows.add(turn);
-            account.windowBytes += turn.bodyBytes;
-        }
-        account.tellQueue();
+        Lane lane = account.ready.removeFirst();
+        Turn turn = lane.take(nowNanos);
+        turn.begin(nowNanos);
+        lane.relist();
         return turn;
     }
 
+    /** Refuses what has waited for too long. */
+    public void onTick(long nowNanos) {
+        for (Lane lane : List.copyOf(backlogged)) {
+            lane.refuseOverdue(nowNanos);
+            lane.window.onTick(nowNanos);
+            lane.relist();
+        }
+    }
+
+    public void refuseAll() {
+        while (!backlogged.isEmpty()) {
+            backlogged.iterator().next().waiting.getFirst().refuse();
+        }
+    }
+
     public boolean isEmpty() {
-        return waiting == 0;
+        return backlogged.isEmpty();
     }
 
     /** Whether {@link #next} may return a request. It is false after a call that returned none. */
     public boolean mayHaveNext() {
         return queue.mayHaveNext();
+    }
+
+    /** Whether a request has lately waited for too long. */
+    public boolean isOverloaded() {
+        return hasRefused;
+    }
+
+    public List<Status> status() {
+        List<Status> all = new ArrayList<>();
+        for (Account account : accounts.all()) {
+            account.lanes.forEach((kind, lane) ->
+                    all.add(
+                            new Status(
+                                    kind,
+                                    lane.window.size(),
+                                    lane.window.inFlight(),
+                                    lane.waiting.size(),
+                                    lane.waitNanosMax())));
+        }
+        return all;
     }
 }

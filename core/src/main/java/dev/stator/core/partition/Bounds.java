@@ -6,7 +6,7 @@ import dev.stator.core.format.CommandCodec;
  * How much one partition holds at a time. At each of them a request is answered {@code
  * Unavailable}, and nothing was done.
  */
-final class Bounds {
+public final class Bounds {
     /** Writes that are proposed and not yet committed. */
     static final int PENDING_WRITES_MAX = 2_048;
 
@@ -44,7 +44,7 @@ final class Bounds {
      * Bytes of change records that an index of the table has not taken. From here on writes are
      * throttled, as the service does where an index cannot keep up.
      */
-    static final long RECORD_BYTES_MAX = 64L << 20;
+    public static final long RECORD_BYTES_MAX = 64L << 20;
 
     /** Items that transactions have prepared. */
     static final int PREPARED_ITEMS_MAX = 10_000;

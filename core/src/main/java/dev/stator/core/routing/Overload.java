@@ -5,14 +5,17 @@ import java.util.Optional;
 
 /** The causes for which a request is refused under load. Nothing was done, and SDKs retry. */
 public enum Overload {
-    /** A router has more requests in flight than the cluster finishes in time. */
+    /** A request has waited too long at its router. */
     ROUTER("The server has too many requests in flight."),
 
     /** A call has waited too long for its storage node. */
     NODE("The storage node has more requests than it can serve in time."),
 
     /** The requests in flight have used up their share of the heap. */
-    MEMORY("The requests in flight take all the memory that the server has for them.");
+    MEMORY("The requests in flight take all the memory that the server has for them."),
+
+    /** A write has waited unread while its router did not run, for a time that nobody knows. */
+    PAUSE("The server was paused when the write arrived.");
 
     private final String message;
 

@@ -52,7 +52,6 @@ final class RequestRun implements OperationContext {
             ApiRequest request,
             Caller caller,
             Times times,
-            InFlightLimit limit,
             WaitingClient client) {}
 
     /** When a request arrived, and by when it must be answered. */
@@ -82,12 +81,6 @@ final class RequestRun implements OperationContext {
     private boolean restsOnDoubt;
 
     private boolean ended;
-
-    /** A partition has served a call, so the time that the request took tells of the load. */
-    private boolean wasServed;
-
-    /** A call has run into the deadline, or a storage node has refused it for its load. */
-    private boolean wasOverdue;
 
     RequestRun(Router router, RouterCore core, Arrival arrival, boolean again) {
         this.router = router;
@@ -270,13 +263,13 @@ final class RequestRun implements OperationContext {
                             failed(Overload.MEMORY.error());
                             return;
                         }
-                        wasServed = true;
+
                         answer.accept(new Outcome.Served<>(answered));
                     }
 
                     @Override
                     public void failed(ApiError error) {
-                        noteFailure(error, true);
+
                         answer.accept(new Outcome.Failed<>(error, true));
                     }
                 };
@@ -379,15 +372,7 @@ final class RequestRun implements OperationContext {
         }
         abandon();
         router.ended(this);
-        long now = core.nowNanos();
-        long patienceNanos = arrival.requester().gaveUpAfterNanos();
-        if (wasOverdue) {
-            arrival.limit().overdue(patienceNanos, now);
-        } else if (wasServed) {
-            arrival.limit().served(now - arrival.times().arrivedNanos(), patienceNanos, now);
-        } else {
-            arrival.limit().left();
-        }
+
         return true;
     }
 
@@ -397,11 +382,6 @@ final class RequestRun implements OperationContext {
 
     private boolean isInTime() {
         return deadlineNanos() - core.nowNanos() > 0;
-    }
-
-    /** A partition without a leader is no sign of load, and neither is a lost connection. */
-    private void noteFailure(ApiError error, boolean nothingDone) {
-        wasOverdue |= nothingDone ? error.equals(Overload.NODE.error()) : !isInTime();
     }
 
     /** Nothing more is delivered to the operation, and nothing more done for it. */
@@ -508,7 +488,7 @@ final class RequestRun implements OperationContext {
 
         @Override
         public boolean waits() {
-            return !ended && isInTime();
+            return !ended && arrival.client().waits(core.nowNanos());
         }
 
         @Override
@@ -531,7 +511,7 @@ final class RequestRun implements OperationContext {
                                 @Override
                                 public void accept(Reply reply) {
                                     toll.note(table, key, reply);
-                                    then.accept(noted(reply));
+                                    then.accept(reserved(reply));
                                 }
 
                                 @Override
@@ -541,14 +521,10 @@ final class RequestRun implements OperationContext {
                             });
         }
 
-        private Reply noted(Reply reply) {
-            if (reply instanceof Reply.Failed(ApiError error, boolean nothingDone)) {
-                noteFailure(error, nothingDone);
-            } else if (reply instanceof Reply.Served(PartitionResponse.GotVersion got)
+        private Reply reserved(Reply reply) {
+            if (reply instanceof Reply.Served(PartitionResponse.GotVersion got)
                     && !arrival.requester().reserve(got.sizeBytes())) {
                 return new Reply.Failed(Overload.MEMORY.error(), true);
-            } else {
-                wasServed = true;
             }
             return reply;
         }
@@ -613,7 +589,7 @@ final class RequestRun implements OperationContext {
                 return;
             }
             mayHaveWritten |= write;
-            wasServed |= !(response instanceof PartitionResponse.Refused);
+
             if (response instanceof PartitionResponse.Conflict conflict) {
                 router.transactions().met(table.id(), key, conflict);
             }
@@ -624,7 +600,7 @@ final class RequestRun implements OperationContext {
         public void failed(ApiError error, boolean nothingDone) {
             toll.failed(error, nothingDone);
             mayHaveWritten |= !nothingDone;
-            noteFailure(error, nothingDone);
+
             answer.accept(new Outcome.Failed<>(error, nothingDone));
         }
 
@@ -664,7 +640,7 @@ final class RequestRun implements OperationContext {
                 failed(throttled, true);
                 return;
             }
-            wasServed = true;
+
             answer.accept(
                     switch (response) {
                         case PartitionResponse.Page page ->
@@ -693,7 +669,7 @@ final class RequestRun implements OperationContext {
         @Override
         public void failed(ApiError error, boolean nothingDone) {
             toll.failed(error, nothingDone);
-            noteFailure(error, nothingDone);
+
             answer.accept(new RangeOutcome.Failed(error));
         }
 

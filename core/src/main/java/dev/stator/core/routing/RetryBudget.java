@@ -9,13 +9,12 @@ import java.util.concurrent.TimeUnit;
  * bring more than they took.
  */
 final class RetryBudget {
-    static final int TOKENS_MAX = 1_000;
 
     private static final long NANOS_PER_TOKEN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final double TOKENS_PER_CALL = 0.1;
     private static final double TOKENS_PER_RETRIED_CALL = 2;
 
-    private double tokens = TOKENS_MAX;
+    private double tokens = RouterLimits.RETRIES_AT_ONCE;
     private long filledAtNanos;
     private boolean isUsed;
 
@@ -46,6 +45,6 @@ final class RetryBudget {
     }
 
     private void add(double more) {
-        tokens = Math.min(tokens + more, TOKENS_MAX);
+        tokens = Math.min(tokens + more, RouterLimits.RETRIES_AT_ONCE);
     }
 }

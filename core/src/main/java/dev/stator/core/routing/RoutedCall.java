@@ -153,6 +153,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void call(NodeId target, PartitionRoute current) {
+        if (client != null && !client.waits(core.nowNanos())) {
+            fail(Failures.noReplica(lastReason), true);
+            return;
+        }
         asked.add(target);
         inFlight = true;
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
@@ -356,6 +360,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void waitAndLookAgain() {
+        if (client != null && busy == null && lateCallIds == null) {
+            client.awaitLeader();
+        }
         core.backOff(waits++, this::retry);
     }
 

@@ -4,7 +4,6 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.transactions.Transactions;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -73,10 +72,18 @@ public final class Router {
             return true;
         }
 
-        /** Returns after how long the client has given up on the answer; zero while it waits. */
-        default long gaveUpAfterNanos() {
-            return 0;
+        /** Whether the client is known to have given up. Nothing more is sent for it then. */
+        default boolean hasLeft() {
+            return false;
         }
+
+        /** Whether the router was refusing requests for their waiting time when this one began. */
+        default boolean meetsOverload() {
+            return false;
+        }
+
+        /** The request waits for a partition to be served again, which is no sign of load. */
+        default void awaitsLeader() {}
     }
 
     private RouterPlace place;
@@ -128,15 +135,6 @@ public final class Router {
         core.directory().flushEvery(nanos);
     }
 
-    /**
-     * Whether {@link #start} would refuse a request of the operation for the load, so that its body
-     * need not be read. It goes by the time of the last event.
-     */
-    public boolean refuses(long account, Operation operation) {
-        AccountLoad load = core.admission().loadOf(account);
-        return core.admission().refuses(load, load.limitOf(operation), core.nowNanos());
-    }
-
     /** A request arrived at the given times. */
     public void start(
             Requester requester,
@@ -147,14 +145,7 @@ public final class Router {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
         long account = Waiter.accountOf(caller.accountId());
-        AccountLoad load = core.admission().loadOf(account);
-        InFlightLimit limit = load.limitOf(request, core.nowNanos());
-        if (core.admission().refuses(load, limit, core.nowNanos())) {
-            requester.fail(Overload.ROUTER.error());
-            return;
-        }
-        core.admission().begin(load);
-        limit.begin();
+        core.setOverloaded(requester.meetsOverload());
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         start(
                 new RequestRun.Arrival(
@@ -163,8 +154,8 @@ public final class Router {
                         request,
                         caller,
                         new RequestRun.Times(wallMillis, core.nowNanos(), deadline),
-                        limit,
-                        new WaitingClient(account, deadline, load)),
+                        new WaitingClient(
+                                account, deadline, core.retries().of(account), requester)),
                 false);
         core.agenda().finish();
     }
@@ -189,7 +180,7 @@ public final class Router {
         transactionCalls.clock(wallMillis);
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         WaitingClient jobs =
-                new WaitingClient(Waiter.JOBS, deadline, core.admission().loadOf(Waiter.JOBS));
+                new WaitingClient(Waiter.JOBS, deadline, core.retries().of(Waiter.JOBS), null);
         LoadCall.start(transactionCalls, table, rows, jobs, then);
         core.agenda().finish();
     }
@@ -299,6 +290,11 @@ public final class Router {
         core.agenda().finish();
     }
 
+    /** Returns the time of the last event. */
+    public long nowNanos() {
+        return core.nowNanos();
+    }
+
     /** Whether {@link #flush} has anything to do. */
     public boolean hasUnsent() {
         return core.hasUnsent();
@@ -345,7 +341,6 @@ public final class Router {
 
     void ended(RequestRun run) {
         runs.remove(run.arrival().number());
-        core.admission().end(run.arrival().client().load());
     }
 
     /** The run is abandoned, and another one takes its place. */

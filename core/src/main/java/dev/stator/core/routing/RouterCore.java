@@ -3,6 +3,7 @@ package dev.stator.core.routing;
 import dev.stator.core.admission.Allowance;
 import dev.stator.core.admission.Allowances;
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.admission.TrackedAccounts;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.metering.Meter;
 import dev.stator.core.wire.Address;
@@ -31,7 +32,8 @@ final class RouterCore {
     private final Agenda agenda = new Agenda();
     private final CappedPartitions capped = new CappedPartitions();
     private final Backoff backoff;
-    private final Admission admission;
+    private final TrackedAccounts<RetryBudget> retries =
+            new TrackedAccounts<>(_ -> new RetryBudget(), _ -> true);
     private final Meter meter = new Meter();
     private final Allowances allowances;
     private final Directory directory;
@@ -40,6 +42,7 @@ final class RouterCore {
     private final Attempts reads;
     private final Attempts writes;
     private Optional<NodeId> adminLeader = Optional.empty();
+    private boolean isOverloaded;
 
     RouterCore(RouterPlace place, RouterLimits limits, long seed) {
         this.place = place;
@@ -48,7 +51,7 @@ final class RouterCore {
         CallIds ids = new CallIds(seed);
         long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
         backoff = new Backoff(seed);
-        admission = new Admission(limits.maxRequests());
+
         storageHealth = new NodeHealth(suspicionNanos);
         asks = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.askMillis()));
         reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
@@ -91,13 +94,17 @@ final class RouterCore {
         return nodes.stream().map(ClusterNode::node).collect(Collectors.toUnmodifiableSet());
     }
 
-    Admission admission() {
-        return admission;
+    TrackedAccounts<RetryBudget> retries() {
+        return retries;
     }
 
-    /** Whether the nodes have served this router's requests without a standing queue lately. */
-    boolean nodesHaveRoom() {
-        return admission.nodesHaveRoom(nowNanos());
+    /** See {@link Router.Requester#meetsOverload}; as the latest request has told. */
+    boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    void setOverloaded(boolean overloaded) {
+        isOverloaded = overloaded;
     }
 
     Address self() {

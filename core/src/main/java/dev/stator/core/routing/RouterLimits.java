@@ -13,12 +13,9 @@ import java.util.concurrent.TimeUnit;
  *     waited for until the deadline, since it is not tried again unless nothing was done
  * @param suspicionMillis how long a node that did not answer is only asked when all others failed;
  *     then one request tries it
- * @param maxRequests requests in flight; at the bound: ServiceUnavailable, but for accounts with
- *     less than their share
  */
-public record RouterLimits(
-        int deadlineMillis, int askMillis, int readMillis, int suspicionMillis, int maxRequests) {
-    public static final RouterLimits DEFAULT = new RouterLimits(5_000, 200, 500, 2_000, 4_096);
+public record RouterLimits(int deadlineMillis, int askMillis, int readMillis, int suspicionMillis) {
+    public static final RouterLimits DEFAULT = new RouterLimits(5_000, 200, 500, 2_000);
 
     /**
      * How long what MemDS told of a table is used without waiting for its next answer. Auto-admin
@@ -46,6 +43,9 @@ public record RouterLimits(
 
     /** A table that was not used for so long is forgotten: it may have been deleted. */
     static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The tokens of a full {@link RetryBudget}. */
+    public static final int RETRIES_AT_ONCE = 1_000;
 
     /** Times that one call follows a replica's word on who leads before it backs off. */
     static final int MAX_REDIRECTS = 3;

@@ -158,7 +158,7 @@ final class Toll {
                 part.allowance.offer(part.leastUnits, now);
             }
         }
-        if (!core.nodesHaveRoom()) {
+        if (core.isOverloaded()) {
             crowded();
         }
     }

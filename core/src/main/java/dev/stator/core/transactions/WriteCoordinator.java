@@ -47,6 +47,9 @@ final class WriteCoordinator {
     private static final ApiError CLOCKS_DIFFER =
             new ApiError.ServiceUnavailable(
                     "The wall clock of this node is more than 10 s off that of a partition's leader. Nothing was done; correct the clock, or ask another node.");
+    private static final ApiError GIVEN_UP =
+            new ApiError.ServiceUnavailable(
+                    "The transaction was not prepared in time. Nothing was done; try again.");
     private static final ApiError NO_SUCH_TABLE =
             new ApiError.ResourceNotFound(Messages.RESOURCE_NOT_FOUND);
 
@@ -232,8 +235,10 @@ final class WriteCoordinator {
                 replies.stream()
                         .allMatch(
                                 each -> each instanceof Reply.Served(PartitionResponse.Written _));
-        if (all) {
+        if (all && client.waits()) {
             commit();
+        } else if (all) {
+            cancel(new WriteOutcome.Failed(GIVEN_UP, true));
         } else {
             cancel(outcomeOfRefusal());
         }

@@ -102,20 +102,12 @@ class ClientCallsTest {
     }
 
     @Test
-    void aStandingQueueRefusesWhatWaitedTooLongUntilItHasDrained() {
-        take(5_000, 2_100, 10_000);
-        take(5_000, 2_200, 10_499);
-        assertThat(answers).isEmpty();
-
-        take(5_000, 2_200, 10_500);
-        take(5_000, 1_900, 10_501);
-        take(5_000, 2_001, 10_700);
-        assertThat(answers).hasSize(2).containsOnly(new PartitionResponse.Overloaded());
-
-        take(5_000, 100, 10_750);
-        take(5_000, 2_200, 12_900);
-        assertThat(taken).hasSize(5);
-        assertThat(calls.refused()).isEqualTo(2);
+    void onlyTheCallThatHasWaitedTooLongIsRefusedForOverload() {
+        take(5_000, 2_501, 10_000);
+        take(5_000, 2_500, 10_001);
+        assertThat(answers).containsExactly(new PartitionResponse.Overloaded());
+        assertThat(taken).hasSize(1);
+        assertThat(calls.refused()).isEqualTo(1);
     }
 
     @Test
@@ -124,19 +116,6 @@ class ClientCallsTest {
 
         assertThat(taken).isEmpty();
         assertThat(answers).singleElement().isInstanceOf(PartitionResponse.Unavailable.class);
-    }
-
-    @Test
-    void theStandingQueueOfOneAccountRefusesNothingOfAnother() {
-        take(5_000, 2_100, 10_000);
-        add(new Waiter(2, 5_000), GET, 0, 10_100);
-        next(10_100);
-        take(5_000, 2_200, 10_500);
-        add(new Waiter(2, 5_000), GET, 0, 8_400);
-        next(10_501);
-
-        assertThat(answers).containsExactly(new PartitionResponse.Overloaded());
-        assertThat(takenOf(2)).isEqualTo(2);
     }
 
     @Test

@@ -78,7 +78,8 @@ final class LittleCluster {
         /** For what is read for its answer. */
         long roomBytes = Long.MAX_VALUE;
 
-        long gaveUpAfterNanos;
+        boolean hasLeft;
+        boolean awaitsLeader;
 
         @Override
         public boolean reserve(long bytes) {
@@ -86,8 +87,13 @@ final class LittleCluster {
         }
 
         @Override
-        public long gaveUpAfterNanos() {
-            return gaveUpAfterNanos;
+        public boolean hasLeft() {
+            return hasLeft;
+        }
+
+        @Override
+        public void awaitsLeader() {
+            awaitsLeader = true;
         }
 
         /** Null as long as the request runs. */

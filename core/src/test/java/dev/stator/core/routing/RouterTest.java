@@ -145,17 +145,6 @@ class RouterTest extends RouterFixture {
     }
 
     @Test
-    void requestsBeyondTheBoundAreRefusedAtOnce() {
-        LittleCluster small = new LittleCluster(new RouterLimits(5_000, 200, 800, 2_000, 2));
-        Client first = small.start(calling(WRITE));
-        small.start(calling(WRITE));
-        assertThat(small.start(calling(WRITE)).error()).isEqualTo(Overload.ROUTER.error());
-        assertThat(first.end()).isNull();
-        small.advance(5_010);
-        assertThat(small.requestsInFlight()).isZero();
-    }
-
-    @Test
     void whatAnOperationRefusesIsTheAnswer() {
         ApiError error = new ApiError.Validation("no");
         assertThat(

@@ -158,6 +158,41 @@ class TransactionAnswersTest {
         assertThat(write()).isEqualTo(new WriteOutcome.Failed(ERROR, true));
     }
 
+    @Test
+    void whatIsPreparedAfterItsClientHasLeftIsCanceled() {
+        List<LedgerRecord.State> states = new ArrayList<>();
+        answerInLedger(record -> {
+            states.add(record.state());
+            return WRITTEN;
+        });
+        Client leaving =
+                new Client() {
+                    private boolean hasLeft;
+
+                    @Override
+                    public void call(
+                            TableId table,
+                            PlacementKey key,
+                            PartitionRequest<?> request,
+                            Consumer<Reply> then) {
+                        hasLeft = true;
+                        partitions.call(table, key, request, then);
+                    }
+
+                    @Override
+                    public boolean waits() {
+                        return !hasLeft;
+                    }
+                };
+        List<WriteOutcome> told = new ArrayList<>();
+        transactions.write(
+                new WriteTransaction(List.of(checkOf("a", MISSING)), Optional.empty()),
+                leaving,
+                told::add);
+        assertThat(states).containsExactly(LedgerRecord.State.BEGUN, LedgerRecord.State.CANCELED);
+        assertThat(told).singleElement().isInstanceOf(WriteOutcome.Failed.class);
+    }
+
     /** Whose clock is far ahead would else keep it busy for ever. */
     @Test
     void whatIsAlwaysTooEarlyIsGivenUp() {

@@ -51,7 +51,7 @@ public final class LoopCounts {
 
     private long ticks;
     private long tickMillis = Long.MAX_VALUE;
-    private long resumedMillis;
+
     private @Nullable LoopCounts ofAccounts;
 
     /** Returns the counts of the failures that raise no alarm of the service or of a table. */
@@ -60,14 +60,6 @@ public final class LoopCounts {
             ofAccounts = new LoopCounts();
         }
         return ofAccounts;
-    }
-
-    /**
-     * Returns whether the loop was frozen at this recent time, or read what had arrived meanwhile.
-     */
-    public boolean wasFrozenAt(long millis) {
-        return millis - FROZEN_MILLIS_MIN >= tickMillis
-                || Math.abs(millis - resumedMillis) < FROZEN_MILLIS_MIN;
     }
 
     public void countForService(Access access, RequestOutcome outcome, long nanos) {
@@ -111,7 +103,6 @@ public final class LoopCounts {
     public void tick(Measures measures, long nowMillis) {
         if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
             measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
-            resumedMillis = nowMillis;
         }
         tickMillis = nowMillis;
         measures.ticked(this, nowMillis);

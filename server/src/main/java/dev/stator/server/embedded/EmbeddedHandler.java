@@ -1,6 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.http.ApiCall;
@@ -32,11 +31,6 @@ final class EmbeddedHandler implements ApiHandler {
         this.routers = routers;
         asDynamoDbLocal = config.asDynamoDbLocal();
         isSeeded = config.seed().isEmpty();
-    }
-
-    @Override
-    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
-        return routers.refuses(account, operation, eventLoopIndex);
     }
 
     @Override

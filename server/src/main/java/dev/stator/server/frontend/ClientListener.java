@@ -15,7 +15,6 @@ import dev.stator.server.http.HttpServerConfig;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
-import dev.stator.server.metrics.RequestMeter;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.SocketLoopHost;
 import dev.stator.server.tls.TlsIdentity;
@@ -115,8 +114,8 @@ public final class ClientListener implements AutoCloseable {
         return http.address();
     }
 
-    public List<RequestMeter> meters() {
-        return http.meters();
+    public HttpServer server() {
+        return http;
     }
 
     public void countInto(Measures measures) {

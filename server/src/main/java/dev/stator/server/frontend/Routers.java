@@ -4,7 +4,6 @@ import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
@@ -141,12 +140,6 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 call.request(),
                 new Caller(call.caller().accountId(), access.regionFor(call.caller().region())),
                 call);
-    }
-
-    @Override
-    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
-        RouterRunner router = byInstance.get(eventLoopIndex);
-        return router != null && router.refuses(account, operation);
     }
 
     /** Tells whether the router of a call can ask a MemDS node. */

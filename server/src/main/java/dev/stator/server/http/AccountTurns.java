@@ -1,14 +1,16 @@
 package dev.stator.server.http;
 
 import dev.stator.core.admission.Company;
+import dev.stator.core.admission.RequestKind;
 import dev.stator.core.admission.WaitingRequests;
 import dev.stator.core.wire.Waiter;
 import io.netty.channel.EventLoop;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shares one event loop between accounts. While several use it, a request is not begun when it has
- * been read, but when its account has the turn. Owned by the loop.
+ * Runs the {@link WaitingRequests} of one event loop, which owns it. While one account is alone, a
+ * request with room in its window is begun as soon as it has been read.
  *
  * <p>Requests are begun in slices of time. Between two slices the loop reads its sockets, so a
  * flood hides neither the requests of others nor the messages of nodes.
@@ -17,21 +19,19 @@ final class AccountTurns {
     private static final long SLICE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long SLICE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** How often windows are examined for requests that get no answer. */
-    private static final long LOOK_MILLIS = 100;
-
     /** A connection whose request waits. */
     interface Taker {
-        /** Begins or refuses the request. */
-        void takeTurn(WaitingRequests<Taker>.Turn turn);
+        void takeTurn();
+
+        void loseTurn();
     }
 
     private final EventLoop loop;
     private final Company company = new Company();
-    private final WaitingRequests<Taker> waiting = new WaitingRequests<>();
+    private final WaitingRequests<Taker> waiting = new WaitingRequests<>(Taker::loseTurn);
     private final Runnable slice = this::slice;
     private boolean isSliceDue;
-    private boolean isLookDue;
+    private boolean isTickDue;
     private long slicedAtNanos = System.nanoTime();
 
     AccountTurns(EventLoop loop) {
@@ -45,29 +45,46 @@ final class AccountTurns {
         }
     }
 
-    /** Whether a request must wait for its turn. */
-    boolean areTaken() {
-        return company.isShared();
-    }
-
-    /** Queues the request that the connection has read. */
-    void await(Taker connection, Sender sender, int bodyBytes, long nowNanos) {
+    /** Returns the turn of the request that the connection has read. */
+    WaitingRequests<Taker>.Turn arrive(
+            Taker connection, Sender sender, RequestKind kind, long nowNanos) {
         // A wrong secret does not use up the share of the right one.
         long account = sender.isVerified() ? sender.account() : ~sender.account();
-        waiting.add(connection, account, bodyBytes, nowNanos);
-        wake();
+        return waiting.arrive(connection, account, kind, nowNanos);
     }
 
-    /** The request of this turn is answered. */
-    void end(WaitingRequests<Taker>.Turn turn) {
-        turn.end();
-        if (waiting.mayHaveNext()) {
-            wake();
+    /** Returns true if the request may begin at once. Otherwise its connection is told later. */
+    boolean beginsAtOnce(WaitingRequests<Taker>.Turn turn) {
+        if (!company.isShared() && turn.tryBegin()) {
+            return true;
         }
+        turn.await();
+        planTick();
+        wake();
+        return false;
     }
 
-    private void wake() {
-        if (!isSliceDue) {
+    boolean isOverloaded() {
+        return waiting.isOverloaded();
+    }
+
+    /** The server ends. What is not begun within a second could not be finished. */
+    void finish() {
+        var _ = loop.schedule(waiting::refuseAll, 1, TimeUnit.SECONDS);
+    }
+
+    /** Whether the bodies of any requests wait. */
+    boolean hasBacklog() {
+        return !waiting.isEmpty();
+    }
+
+    List<WaitingRequests.Status> status() {
+        return waiting.status();
+    }
+
+    /** To be called when a request has left its window. */
+    void wake() {
+        if (!isSliceDue && waiting.mayHaveNext()) {
             isSliceDue = true;
             loop.execute(slice);
         }
@@ -80,7 +97,7 @@ final class AccountTurns {
         try {
             for (var turn = waiting.next(now); turn != null; turn = waiting.next(now)) {
                 long beganNanos = now;
-                turn.request().takeTurn(turn);
+                turn.request().takeTurn();
                 now = System.nanoTime();
                 turn.took(now - beganNanos);
                 if (now - endNanos >= 0) {
@@ -98,14 +115,20 @@ final class AccountTurns {
         if (isSliceDue) {
             // A task that is executed would run before the loop reads its sockets.
             var _ = loop.schedule(slice, 0, TimeUnit.NANOSECONDS);
-        } else if (!waiting.isEmpty() && !isLookDue) {
-            isLookDue = true;
-            var _ = loop.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
-        isLookDue = false;
+    private void planTick() {
+        if (!isTickDue && !waiting.isEmpty()) {
+            isTickDue = true;
+            var _ = loop.schedule(this::tick, WaitingRequests.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void tick() {
+        isTickDue = false;
+        planTick();
+        waiting.onTick(System.nanoTime());
         wake();
     }
 }

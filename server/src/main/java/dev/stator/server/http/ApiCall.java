@@ -62,8 +62,18 @@ public final class ApiCall implements Router.Requester {
     }
 
     @Override
-    public long gaveUpAfterNanos() {
-        return exchange.gaveUpAfterNanos();
+    public boolean hasLeft() {
+        return exchange.isGivenUp();
+    }
+
+    @Override
+    public boolean meetsOverload() {
+        return exchange.loop().turns().isOverloaded();
+    }
+
+    @Override
+    public void awaitsLeader() {
+        exchange.leaveWindow();
     }
 
     @Override

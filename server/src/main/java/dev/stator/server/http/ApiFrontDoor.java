@@ -73,17 +73,16 @@ final class ApiFrontDoor {
         console = config.console().map(ConsoleDoor::new);
     }
 
-    /** Whether the request would be refused for the load, as far as its head tells. */
-    boolean refuses(HttpRequest request, Sender sender, LoopContext loop) {
-        Optional<Operation> operation = operationOf(request);
-        return operation.isPresent()
-                && handler.refuses(sender.account(), operation.get(), loop.index());
-    }
-
-    /** Answers a request whose body was dropped unread. */
-    void refuse(Exchange exchange, HttpRequest request, Overload cause) {
-        noteOperation(exchange, request);
-        exchange.fail(cause.error());
+    /**
+     * Verifies the first request of a connection ahead of its turn, so that it joins its account's
+     * queue.
+     */
+    void identify(Sender sender, HttpRequest request, Body body) {
+        try {
+            sender.verified(verify(request, RequestTarget.of(request), body).accountId());
+        } catch (ApiException refused) {
+            LOG.debug("A request waits apart, and is refused in its turn: {}", refused.error());
+        }
     }
 
     /** Lets a request count for its operation, even if its body is never parsed. */
@@ -193,10 +192,7 @@ final class ApiFrontDoor {
         if (isUnlisted || operation.get().isForOperators()) {
             browsers.refuseOtherOrigins(exchange, request, target);
         }
-        if (handler.refuses(
-                exchange.sender().account(), operation.get(), exchange.loop().index())) {
-            throw new ApiException(Overload.ROUTER.error());
-        }
+
         CallerIdentity caller;
         try {
             caller = verify(request, target, sent);
@@ -214,6 +210,9 @@ final class ApiFrontDoor {
         ApiRequest read =
                 json.read(operation.get(), body.bytes(), body.offset(), body.length(), memory);
         exchange.isFrom(caller.accountId(), read);
+        if (exchange.writes(operation.get()) && exchange.followsPause()) {
+            throw new ApiException(Overload.PAUSE.error());
+        }
         return new ApiCall(addressed(read, target.host()), caller, exchange);
     }
 

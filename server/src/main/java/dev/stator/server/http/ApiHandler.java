@@ -1,6 +1,5 @@
 package dev.stator.server.http;
 
-import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 
@@ -12,14 +11,6 @@ public interface ApiHandler {
      * call is answered once, now or later, by any thread.
      */
     void handle(ApiCall call);
-
-    /**
-     * Whether a request of the account and operation would be refused for the load, so that it need
-     * not be read. Called by the event loop with that index.
-     */
-    default boolean refuses(long account, Operation operation, int eventLoopIndex) {
-        return false;
-    }
 
     /** What {@code GET /} answers in place of "healthy"; must not block either. */
     default Optional<ApiError> healthError() {

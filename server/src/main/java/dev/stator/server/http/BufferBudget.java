@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Accounts share them by {@link Shares}. Shared by all threads.
  */
 final class BufferBudget {
+    private static final int SPARE_PART = 6;
+
     private final Shares shares;
     private final AtomicLong usedBytes = new AtomicLong();
 
@@ -33,6 +35,16 @@ final class BufferBudget {
             }
             giveBack(bytes);
             return false;
+        }
+
+        /**
+         * Whether this account's bodies leave too little for parsing them. A longer body has to
+         * leave more, so that it gives way to short ones.
+         */
+        boolean isTight(long bodyBytes) {
+            long spareBytes = shares.bound() / SPARE_PART;
+            return usedBytes.get() + spareBytes + bodyBytes > shares.bound()
+                    && heldBytes.sum() - bodyBytes > spareBytes;
         }
 
         /** Takes the bytes in any case: for answers, which exist already. */
@@ -74,6 +86,10 @@ final class BufferBudget {
         }
         long total = Math.min(usedBytes.get(), shares.bound() + smallBytes);
         return shares.allow(total, ownBytes, Math.max(holders, 1));
+    }
+
+    long maxBytes() {
+        return shares.bound();
     }
 
     long usedBytes() {

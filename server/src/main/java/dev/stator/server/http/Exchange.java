@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -31,8 +32,7 @@ final class Exchange extends MeasuredRequest {
     private final HttpConnection connection;
     private final HttpRequest head;
     private final RequestId requestId = new RequestId();
-    private final long receivedAtNanos;
-    private final long deadlineNanos;
+    private final Times times;
     private final boolean http10;
     private final boolean isHead;
     private final @Nullable String acceptEncoding;
@@ -45,7 +45,7 @@ final class Exchange extends MeasuredRequest {
     private boolean keepAlive;
     private boolean readiness;
     private boolean isRefused;
-    private long gaveUpAfterNanos;
+    private boolean isDiscarded;
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
     private @Nullable Operation operation;
@@ -57,8 +57,7 @@ final class Exchange extends MeasuredRequest {
         head = request;
         memory = connection.sender().memory();
         reservation = new Reservation(memory);
-        receivedAtNanos = times.receivedAtNanos;
-        deadlineNanos = times.deadlineNanos;
+        this.times = times;
         HttpHeaders headers = request.headers();
         keepAlive = HttpUtil.isKeepAlive(request);
         http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -71,8 +70,17 @@ final class Exchange extends MeasuredRequest {
         contentType = ContentTypes.ofResponse(headers.get(HttpHeaderNames.CONTENT_TYPE));
     }
 
-    /** When a request was complete and when its answer is due, on the clock of System.nanoTime. */
-    record Times(long receivedAtNanos, long deadlineNanos) {}
+    /**
+     * Times of System.nanoTime.
+     *
+     * @param notBeforeNanos see {@link LoopPauses#mayHaveHeld}
+     * @param receivedAtNanos when the request was complete
+     */
+    record Times(
+            OptionalLong notBeforeNanos,
+            long headAtNanos,
+            long receivedAtNanos,
+            long deadlineNanos) {}
 
     /** The request only asks whether requests can be served. */
     void asksReadiness() {
@@ -93,38 +101,49 @@ final class Exchange extends MeasuredRequest {
      * counts only with a success, since its application sends it again otherwise.
      */
     void count(RequestOutcome outcome) {
+        long now = System.nanoTime();
+        endTurn(outcome, now);
         if (operation != null && !isOfCanary()) {
             if (report != null && outcome == RequestOutcome.SUCCESS) {
                 loop().report(account(), report);
             }
-            long nanos = System.nanoTime() - receivedAtNanos;
+            long nanos = now - receivedAtNanos();
             loop().meter().record(operation, outcome, nanos);
             if (connection.hasInputEnded() && outcome != RequestOutcome.FAILED) {
                 measureLeft(operation, nanos);
             } else {
-                measure(operation, outcome, nanos, isRefused && !followsPause(nanos));
+                measure(operation, outcome, nanos, isRefused && !followsPause());
             }
         }
     }
 
-    /** Counts a refusal for overload. Call it before {@link #count}. */
-    void refusedFor(Overload cause) {
-        isRefused = true;
-        loop().meter().refused(cause);
+    void count(ApiError error) {
+        RequestOutcome outcome = RequestOutcome.of(error);
+        if (error instanceof ApiError.ConditionalCheckFailed
+                || (error instanceof ApiError.TransactionCanceled
+                        && outcome == RequestOutcome.REFUSED)) {
+            endTurn(RequestOutcome.SUCCESS, System.nanoTime()); // The cluster has done its work.
+        }
+        Overload cause = Overload.of(error).orElse(null);
+        isRefused = cause != null;
+        if (cause != null && (cause != Overload.ROUTER || !connection.hasInputEnded())) {
+            loop().meter().refused(cause);
+        }
+        count(outcome);
     }
 
     /** A request whose client has left is no success. It has failed if the client has waited. */
     private void measureLeft(Operation asked, long nanos) {
-        boolean followsPause = followsPause(nanos);
+        boolean followsPause = followsPause();
         if (followsPause || nanos >= PATIENCE_NANOS_MIN) {
             measure(asked, RequestOutcome.FAILED, nanos, !followsPause && !wasGivenUp(nanos));
         }
     }
 
     /** Returns whether the request may have waited unread while the event loop was frozen. */
-    private boolean followsPause(long ageNanos) {
-        return loop().counts()
-                .wasFrozenAt(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    boolean followsPause() {
+        return loop().pauses()
+                .mayHaveHeld(times.headAtNanos, times.notBeforeNanos, System.nanoTime());
     }
 
     @Override
@@ -155,21 +174,45 @@ final class Exchange extends MeasuredRequest {
         return reservation;
     }
 
-    /** The request is begun in this turn of its account. */
-    void begunIn(WaitingRequests<AccountTurns.Taker>.Turn taken) {
-        turn = taken;
+    @Nullable Operation operation() {
+        return operation;
+    }
+
+    void setTurn(WaitingRequests<AccountTurns.Taker>.Turn own) {
+        turn = own;
+    }
+
+    void leaveWindow() {
+        if (turn != null) {
+            endTurn(RequestOutcome.REFUSED, System.nanoTime());
+        }
+    }
+
+    private void endTurn(RequestOutcome outcome, long nowNanos) {
+        if (turn != null) {
+            // What fails because its client has left says nothing about the load.
+            turn.end(
+                    outcome == RequestOutcome.FAILED && connection.hasInputEnded()
+                            ? RequestOutcome.REFUSED
+                            : outcome,
+                    nowNanos);
+            turn = null;
+            loop().turns().wake();
+        }
     }
 
     /** The client has closed the connection, or its side of it. */
     void clientHungUp(long nowNanos) {
-        if (nowNanos - receivedAtNanos >= PATIENCE_NANOS_MIN) {
-            gaveUpAfterNanos = nowNanos - receivedAtNanos;
+        if (turn != null && nowNanos - receivedAtNanos() >= PATIENCE_NANOS_MIN) {
+            turn.giveUp(nowNanos);
         }
     }
 
-    /** Returns zero unless the client has waited for the answer, and then hung up. */
-    long gaveUpAfterNanos() {
-        return gaveUpAfterNanos;
+    /** A client that has closed only its side may still read an answer that comes soon. */
+    boolean isGivenUp() {
+        return isDiscarded
+                || (connection.hasInputEnded()
+                        && wasGivenUp(System.nanoTime() - receivedAtNanos()));
     }
 
     /** Whether it has an answer, or its client has gone. */
@@ -178,11 +221,11 @@ final class Exchange extends MeasuredRequest {
     }
 
     long receivedAtNanos() {
-        return receivedAtNanos;
+        return times.receivedAtNanos;
     }
 
     long deadlineNanos() {
-        return deadlineNanos;
+        return times.deadlineNanos;
     }
 
     boolean keepAlive() {
@@ -221,7 +264,7 @@ final class Exchange extends MeasuredRequest {
     }
 
     void answer(ApiResponse answer) {
-        if (!claim()) {
+        if (!claim(RequestOutcome.SUCCESS)) {
             return;
         }
         if (connection.isInLoop()) {
@@ -232,7 +275,7 @@ final class Exchange extends MeasuredRequest {
     }
 
     void fail(ApiError error) {
-        if (!claim()) {
+        if (!claim(RequestOutcome.of(error))) {
             return;
         }
         if (connection.isInLoop()) {
@@ -244,7 +287,7 @@ final class Exchange extends MeasuredRequest {
 
     /** In the event loop. */
     void respond(Response ready) {
-        if (claim()) {
+        if (claim(RequestOutcome.REFUSED)) {
             connection.respond(this, ready);
         } else {
             ready.discard();
@@ -258,7 +301,8 @@ final class Exchange extends MeasuredRequest {
 
     /** The client has gone: frees the response, and lets no other come. */
     void discard() {
-        long nanos = System.nanoTime() - receivedAtNanos;
+        isDiscarded = true;
+        long nanos = System.nanoTime() - receivedAtNanos();
         if (!answered.getAndSet(true) && operation != null) {
             measureLeft(operation, nanos);
         }
@@ -270,9 +314,13 @@ final class Exchange extends MeasuredRequest {
     }
 
     /** The work on the request has ended. True for the one who may answer. */
-    private boolean claim() {
+    private boolean claim(RequestOutcome outcome) {
         reservation.release();
-        return answered.compareAndSet(false, true);
+        boolean isFirst = answered.compareAndSet(false, true);
+        if (!isFirst) {
+            connection.toLoop(() -> endTurn(outcome, System.nanoTime()));
+        }
+        return isFirst;
     }
 
     /** The response, once it is there. */
@@ -282,8 +330,5 @@ final class Exchange extends MeasuredRequest {
 
     void setResponse(Response response) {
         this.response = isHead ? response.withoutBody() : response;
-        if (turn != null) {
-            loop().turns().end(turn);
-        }
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.server.http;
 
-import dev.stator.core.admission.WaitingRequests;
+import dev.stator.core.admission.RequestKind;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Overload;
@@ -19,11 +19,15 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
@@ -83,6 +87,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private boolean hasAnswered;
     private long idleSinceNanos = System.nanoTime();
     private long headSinceNanos;
+
+    /** The client has sent a request before it had the last answer. */
+    private boolean isPipelining;
+
+    /** When the present request's head was read, or an earlier one that waited with it. */
+    private long headReadAtNanos;
+
+    /** A waiting request was given up, and so are those behind it. */
+    private boolean isAbandoned;
+
     private long lingerSinceNanos;
 
     /** Since when the client has not been taking what is written; has a meaning only while so. */
@@ -161,6 +175,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (state == State.OPEN && message instanceof HttpObject part) {
+            if (part instanceof HttpRequest && waiting.isEmpty()) {
+                headReadAtNanos = System.nanoTime();
+            }
             waiting.add(part);
             takeParts();
             if (awaitingTurn != null) {
@@ -195,27 +212,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private void onPart(HttpObject part) {
         if (part instanceof HttpRequest request) {
             headSinceNanos = System.nanoTime();
-            assembly.begin(request).ifPresentOrElse(this::refuse, () -> onHead(request));
+            isPipelining |= !pending.isEmpty() || flushScheduled;
+            assembly.begin(request)
+                    .ifPresentOrElse(this::refuse, () -> continueIfExpected(request));
         }
         if (part instanceof HttpContent content && state == State.OPEN) {
             if (part.decoderResult().isFailure()) {
                 refuse(HttpResponseStatus.BAD_REQUEST);
                 return;
             }
-            assembly.append(content.content()).ifPresent(this::refuse);
+            assembly.append(content.content(), loop.turns().hasBacklog()).ifPresent(this::refuse);
             if (content instanceof LastHttpContent && state == State.OPEN) {
                 onComplete();
             }
         }
-    }
-
-    private void onHead(HttpRequest request) {
-        // A long body is not even kept where its request would be refused for the load.
-        if (HttpUtil.getContentLength(request, 0L) >= WaitingRequests.LONG_BYTES
-                && server.frontDoor().refuses(request, sender, loop)) {
-            assembly.drop(Overload.ROUTER);
-        }
-        continueIfExpected(request);
     }
 
     private void onComplete() {
@@ -229,29 +239,41 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         if (!exchange.keepAlive()) {
             state = State.LAST;
         }
-        if (assembly.refusal() == null && loop.turns().areTaken()) {
-            awaitingTurn = exchange;
-            ApiFrontDoor.noteOperation(exchange, request);
-            loop.turns().await(this, sender, assembly.body().length(), exchange.receivedAtNanos());
-        } else {
-            begin(exchange, request);
+        ApiFrontDoor.noteOperation(exchange, request);
+        if (assembly.refusal() == null) {
+            if (!sender.isVerified() && exchange.operation() != null && loop.turns().hasBacklog()) {
+                server.frontDoor().identify(sender, request, assembly.body());
+            }
+            RequestKind kind =
+                    RequestKind.of(
+                            exchange.operation(), assembly.body().length(), assembly::tableHash);
+            var turn = loop.turns().arrive(this, sender, kind, exchange.receivedAtNanos());
+            exchange.setTurn(turn);
+            if (!loop.turns().beginsAtOnce(turn)) {
+                awaitingTurn = exchange;
+                return;
+            }
         }
+        begin(exchange, request);
     }
 
-    /** Begins or refuses the request that has waited, and goes on with the parts behind it. */
     @Override
-    public void takeTurn(WaitingRequests<AccountTurns.Taker>.Turn turn) {
-        Exchange exchange = awaitingTurn;
+    public void loseTurn() {
+        isAbandoned = inputEnded;
+        assembly.drop(Overload.ROUTER);
+        takeTurn();
+    }
+
+    /** Begins the request that has waited, and goes on with the parts behind it. */
+    @Override
+    public void takeTurn() {
+        Exchange exchange = Objects.requireNonNull(awaitingTurn);
         HttpRequest request = assembly.head();
         try {
-            if (exchange == null || request == null || exchange.isOver()) {
-                turn.end();
+            if (request == null || exchange.isOver()) {
+                exchange.leaveWindow();
                 assembly.clear();
             } else {
-                exchange.begunIn(turn);
-                if (turn.isRefused() || Exchange.wasGivenUp(exchange.gaveUpAfterNanos())) {
-                    assembly.drop(Overload.ROUTER);
-                }
                 begin(exchange, request);
             }
             awaitingTurn = null;
@@ -267,11 +289,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     private void begin(Exchange exchange, HttpRequest request) {
         try {
-            Overload refusal = assembly.refusal();
+
+            Overload refusal =
+                    isAbandoned || exchange.isGivenUp() ? Overload.ROUTER : assembly.refusal();
+            isAbandoned |= exchange.isGivenUp();
             if (refusal == null) {
                 server.frontDoor().handle(exchange, request, assembly.body());
             } else {
-                server.frontDoor().refuse(exchange, request, refusal);
+                exchange.fail(refusal.error());
             }
         } finally {
             assembly.clear();
@@ -283,7 +308,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private Exchange newExchange(HttpRequest request) {
         long now = System.nanoTime();
         long answerNanos = server.config().timeouts().answer().toNanos();
-        return new Exchange(this, request, new Exchange.Times(now, now + answerNanos));
+        return new Exchange(
+                this,
+                request,
+                new Exchange.Times(
+                        hasAnswered && !isPipelining
+                                ? OptionalLong.of(idleSinceNanos)
+                                : OptionalLong.empty(),
+                        headReadAtNanos,
+                        now,
+                        now + answerNanos));
     }
 
     /** Answers with a bare status, and takes no more: where the next request begins is unknown. */
@@ -355,13 +389,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
-        Overload.of(error).ifPresent(exchange::refusedFor);
-        exchange.count(RequestOutcome.of(error));
+        exchange.count(error);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));
     }
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, Response response) {
+        exchange.leaveWindow();
         if (gone) {
             response.discard();
             return;
@@ -466,7 +500,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
+        if (event instanceof ChannelInputShutdownEvent
+                || event.equals(SslCloseCompletionEvent.SUCCESS)) {
             noteHangUp();
             if (state == State.LINGERING) {
                 close();
@@ -480,7 +515,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         if (!inputEnded) {
             inputEnded = true;
             long now = System.nanoTime();
-            pending.forEach(exchange -> exchange.clientHungUp(now));
+            List.copyOf(pending).forEach(exchange -> exchange.clientHungUp(now));
         }
     }
 
@@ -537,7 +572,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** Those that wait longest come first. */
     private void failOverdue(long nowNanos) {
         Exchange first = pending.peek();
-        while (first != null && nowNanos - first.deadlineNanos() >= 0) {
+        while (first != null && first != awaitingTurn && nowNanos - first.deadlineNanos() >= 0) {
             first.fail(HttpResponses.INTERNAL_ERROR);
             Exchange next = pending.peek();
             // An answer may be on its way from another thread.

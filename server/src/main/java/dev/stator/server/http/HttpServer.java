@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.admission.WaitingRequests;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.availability.Measures;
 import dev.stator.server.json.ApiJson;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,7 +106,7 @@ public final class HttpServer implements AutoCloseable {
         IdentityHashMap<EventLoop, LoopContext> loops = new IdentityHashMap<>();
         for (EventExecutor executor : group) {
             EventLoop eventLoop = (EventLoop) executor;
-            LoopContext loop = new LoopContext(loops.size(), eventLoop);
+            LoopContext loop = new LoopContext(loops.size(), eventLoop, BACKLOG);
             loop.startTicking(config.timeouts().tickMillis());
             loops.put(eventLoop, loop);
         }
@@ -184,6 +186,24 @@ public final class HttpServer implements AutoCloseable {
         return loops.values().stream().map(LoopContext::meter).toList();
     }
 
+    /**
+     * Returns the queues of the event loops that answer within a second. Called by none of them.
+     */
+    public List<WaitingRequests.Status> queues() {
+        var asked =
+                loops.values().stream()
+                        .map(loop ->
+                                CompletableFuture.supplyAsync(
+                                                loop.turns()::status, loop.eventLoop())
+                                        .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS))
+                        .toList();
+        return asked.stream().flatMap(answer -> answer.join().stream()).toList();
+    }
+
+    public long bufferedBytesMax() {
+        return context.budget().maxBytes();
+    }
+
     /** Has each event loop pass its requests and its freezes to the measures. */
     public void countInto(Measures measures) {
         loops.values().forEach(loop -> loop.countInto(measures));
@@ -215,6 +235,7 @@ public final class HttpServer implements AutoCloseable {
         listeners.close();
         for (LoopContext loop : loops.values()) {
             loop.eventLoop().execute(() -> loop.forEach(HttpConnection::closeWhenDone));
+            loop.turns().finish();
         }
         try {
             long waitNanos = context.config().timeouts().close().toNanos();

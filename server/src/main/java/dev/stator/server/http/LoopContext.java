@@ -23,6 +23,7 @@ final class LoopContext {
     private final int index;
     private final EventLoop eventLoop;
     private final AccountTurns turns;
+    private final LoopPauses pauses;
     private final HttpDate date = new HttpDate();
     private final ResponseHead head = new ResponseHead();
     private final RequestMeter meter = new RequestMeter();
@@ -34,7 +35,8 @@ final class LoopContext {
     private volatile @Nullable ApplicationReports reports;
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
 
-    LoopContext(int index, EventLoop eventLoop) {
+    LoopContext(int index, EventLoop eventLoop, int backlog) {
+        this.pauses = new LoopPauses(backlog, System.nanoTime());
         this.index = index;
         this.eventLoop = eventLoop;
         this.turns = new AccountTurns(eventLoop);
@@ -50,6 +52,10 @@ final class LoopContext {
 
     AccountTurns turns() {
         return turns;
+    }
+
+    LoopPauses pauses() {
+        return pauses;
     }
 
     HttpDate date() {
@@ -114,6 +120,7 @@ final class LoopContext {
 
     void add(HttpConnection connection) {
         connections.add(connection);
+        pauses.onConnection();
     }
 
     void remove(HttpConnection connection) {
@@ -122,12 +129,21 @@ final class LoopContext {
 
     /** Looks at the timeouts of all connections, from now on until the loop ends. */
     void startTicking(long tickMillis) {
+        eventLoop.execute(this::watchForPauses);
         var _ =
                 eventLoop.scheduleAtFixedRate(
                         () -> forEach(connection -> connection.checkTimeouts(System.nanoTime())),
                         tickMillis,
                         tickMillis,
                         TimeUnit.MILLISECONDS);
+    }
+
+    private void watchForPauses() {
+        var _ =
+                eventLoop.schedule(
+                        this::watchForPauses,
+                        pauses.onTick(System.nanoTime()),
+                        TimeUnit.NANOSECONDS);
     }
 
     /** Does something to every connection, which may end it. */

@@ -80,6 +80,11 @@ abstract class MeasuredRequest {
         return account.equals(CanaryAccount.ID);
     }
 
+    /** Whether the request, which is parsed, may change anything. */
+    final boolean writes(Operation operation) {
+        return !READS.contains(operation) && !selects(request);
+    }
+
     /** The router has looked this table up for the request. */
     final void uses(String tableName) {
         if (table == null) {

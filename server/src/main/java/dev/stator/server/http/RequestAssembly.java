@@ -58,8 +58,12 @@ final class RequestAssembly {
                 : Optional.empty();
     }
 
-    /** Adds part of the body. Returns a status if the request must be refused. */
-    Optional<HttpResponseStatus> append(ByteBuf part) {
+    /**
+     * Adds part of the body. Returns a status if the request must be refused.
+     *
+     * @param othersWait whether complete requests wait, which need memory to begin
+     */
+    Optional<HttpResponseStatus> append(ByteBuf part, boolean othersWait) {
         HttpRequest request = head;
         int bytes = part.readableBytes();
         if (request == null || bytes == 0) {
@@ -69,7 +73,8 @@ final class RequestAssembly {
         if (receivedBytes > bodyBytesMax) {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
-        if (refusal == null && !budget.tryTake(bytes)) {
+        if (refusal == null
+                && ((othersWait && budget.isTight(receivedBytes)) || !budget.tryTake(bytes))) {
             drop(Overload.MEMORY);
         }
         if (refusal != null) {
@@ -111,6 +116,10 @@ final class RequestAssembly {
     /** Returns the ends of the body, also of one that was dropped. */
     BodyExcerpt excerpt() {
         return dropped.followedBy(body);
+    }
+
+    int tableHash() {
+        return excerpt().tables().findFirst().orElse("").hashCode();
     }
 
     /** Forgets the request and frees its body. */

@@ -85,8 +85,8 @@ public final class ProcessMetrics {
     private MetricSnapshots gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
         MetricSnapshots.Builder all = MetricSnapshots.builder();
-        all.metricSnapshot(RequestMeter.snapshot(http.meters()));
-        OverloadMetrics.addTo(all, http.meters(), nodes);
+        all.metricSnapshot(RequestMeter.snapshot(http.server().meters()));
+        OverloadMetrics.addTo(all, http.server(), nodes);
         all.metricSnapshot(
                 gauge("stator_connections", "Open connections of clients.")
                         .dataPoint(point(http.openConnections(), Labels.EMPTY))
@@ -99,7 +99,7 @@ public final class ProcessMetrics {
         addIndexes(all, told);
         ProcessMeter meter = nodes.getFirst().meter();
         ExpiryMetrics.addTo(all, told, meter);
-        TableMetrics.addTo(all, told, meter);
+        TableMetrics.addTo(all, told, meter, nodes.getFirst().throttling());
         TimestampMetrics.addTo(all, told);
         MemberMetrics.addTo(all, told, watch.hearing());
         HealthMetrics.addTo(all, told, watch);

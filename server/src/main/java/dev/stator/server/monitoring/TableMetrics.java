@@ -3,6 +3,8 @@ package dev.stator.server.monitoring;
 import static dev.stator.server.monitoring.ProcessMetrics.gauge;
 import static dev.stator.server.monitoring.ProcessMetrics.point;
 
+import dev.stator.core.admission.RateLimit;
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.metering.MeterBook;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.metering.Readings;
@@ -13,6 +15,7 @@ import dev.stator.core.metering.TableOperation;
 import dev.stator.core.metering.UnitCounts;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.Consumption;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.table.BillingMode;
@@ -36,6 +39,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,7 +81,11 @@ final class TableMetrics {
 
     private TableMetrics() {}
 
-    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes, ProcessMeter meter) {
+    static void addTo(
+            MetricSnapshots.Builder all,
+            List<NodeStatus> nodes,
+            ProcessMeter meter,
+            Throttling throttling) {
         TableMetrics metrics = new TableMetrics();
         List<Reading> totals = meter.totals();
         for (Reading total : totals) {
@@ -94,7 +103,26 @@ final class TableMetrics {
                         metrics.conflicts)
                 .forEach(counter -> all.metricSnapshot(counter.build()));
         all.metricSnapshot(metrics.durations.build());
-        all.metricSnapshot(provisions(nodes, totals));
+        all.metricSnapshot(
+                capacities(
+                        gauge(
+                                "stator_table_provisioned_units",
+                                "The provisioned capacity, in units a second."),
+                        nodes,
+                        totals,
+                        table -> table.settings().billing().mode() == BillingMode.PROVISIONED,
+                        (of, access) -> of.throughput().provisioned().units(access)));
+        all.metricSnapshot(
+                capacities(
+                        gauge(
+                                "stator_table_limit_units",
+                                "The units a second beyond which it is throttled."),
+                        nodes,
+                        totals,
+                        table -> throttling.modeOf(table) != ThrottlingMode.OFF,
+                        (of, access) ->
+                                RateLimit.of(throttling, of.table(), of.throughput(), access)
+                                        .unitsPerSecond()));
         all.metricSnapshot(bursts(meter));
     }
 
@@ -164,34 +192,38 @@ final class TableMetrics {
                 .build();
     }
 
-    /** If there are more provisioned resources than the bound, those that are in use come first. */
-    private static GaugeSnapshot provisions(List<NodeStatus> nodes, List<Reading> totals) {
-        Map<Resource, Throughput> all = new LinkedHashMap<>();
+    private record Capacity(TableDescriptor table, Throughput throughput) {}
+
+    /** If there are more resources than the bound, those that are in use come first. */
+    private static GaugeSnapshot capacities(
+            GaugeSnapshot.Builder gauge,
+            List<NodeStatus> nodes,
+            List<Reading> totals,
+            Predicate<TableDescriptor> isShown,
+            ToLongBiFunction<Capacity, Access> unitsOf) {
+        Map<Resource, Capacity> all = new LinkedHashMap<>();
         for (NodeStatus node : nodes) {
             for (TableDescriptor table : node.tables()) {
-                if (table.settings().billing().mode() == BillingMode.PROVISIONED) {
+                if (isShown.test(table)) {
                     all.put(
                             new Resource(table.accountId(), table.name(), ""),
-                            table.settings().billing().throughput());
+                            new Capacity(table, table.settings().billing().throughput()));
                     for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
                         all.put(
                                 new Resource(table.accountId(), table.name(), index.name()),
-                                index.throughput());
+                                new Capacity(table, index.throughput()));
                     }
                 }
             }
         }
         Set<Resource> inUse = totals.stream().map(Reading::resource).collect(Collectors.toSet());
-        GaugeSnapshot.Builder gauge =
-                gauge(
-                        "stator_table_provisioned_units",
-                        "The provisioned capacity, in units a second.");
+
         all.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> !inUse.contains(entry.getKey())))
                 .limit(Readings.RESOURCES_MAX)
                 .forEach(entry -> {
                     for (Access access : Access.values()) {
-                        double units = (double) entry.getValue().provisioned().units(access);
+                        double units = (double) unitsOf.applyAsLong(entry.getValue(), access);
                         gauge.dataPoint(point(units, labels(entry.getKey(), access)));
                     }
                 });
@@ -231,7 +263,7 @@ final class TableMetrics {
                 word(access));
     }
 
-    private static String word(Enum<?> constant) {
+    static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 

@@ -2,7 +2,6 @@ package dev.stator.server.process;
 
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
-import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Router;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
@@ -42,11 +41,6 @@ record RoleHandler(
 
     RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSupplier isWithdrawn) {
         this(self, routers, node, isWithdrawn, new AtomicBoolean());
-    }
-
-    @Override
-    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
-        return routers.refuses(account, operation, eventLoopIndex);
     }
 
     @Override

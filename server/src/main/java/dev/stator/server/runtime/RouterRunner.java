@@ -7,7 +7,6 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterLimits;
@@ -16,6 +15,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
@@ -45,6 +45,7 @@ public final class RouterRunner {
     /** At least as often as that: some work behind the scenes begins by itself. */
     private static final long IDLE_TICK_NANOS = MILLISECONDS.toNanos(1_000);
 
+    private static final long LATE_FLUSH_NANOS = MILLISECONDS.toNanos(2_000);
     private static final long HAND_OVER_NANOS = MILLISECONDS.toNanos(900);
 
     /** For measurements: how often routers lose their caches. */
@@ -65,6 +66,10 @@ public final class RouterRunner {
 
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
+    private long flushWantedAtNanos;
+
+    /** The thread was paused, so the unsent calls have less time left than they say. */
+    private boolean isFlushLate;
 
     private @Nullable ScheduledFuture<?> tick;
     private long tickAtNanos;
@@ -94,7 +99,15 @@ public final class RouterRunner {
                         RouterLimits.DEFAULT,
                         ThreadLocalRandom.current().nextLong(),
                         Operations::start,
-                        transport::send);
+                        envelope -> {
+                            if (isFlushLate
+                                    && envelope.message() instanceof Message.PartitionCall call
+                                    && call.hasDeadline()) {
+                                undelivered(envelope);
+                            } else {
+                                transport.send(envelope);
+                            }
+                        });
         if (FLUSH_MILLIS != null) {
             router.flushCachesEvery(MILLISECONDS.toNanos(FLUSH_MILLIS));
         }
@@ -163,12 +176,14 @@ public final class RouterRunner {
         }
         if (!flushScheduled && router.hasUnsent()) {
             flushScheduled = true;
+            flushWantedAtNanos = router.nowNanos();
             execute(flush);
         }
     }
 
     private void flush() {
         flushScheduled = false;
+        isFlushLate = clock.getAsLong() - flushWantedAtNanos > LATE_FLUSH_NANOS;
         contained(router::flush);
     }
 
@@ -230,11 +245,6 @@ public final class RouterRunner {
     /** Tells whether a MemDS node answers; from any thread. */
     public void askMemDs(Consumer<Boolean> then) {
         execute(() -> contained(() -> router.askMemDs(then, clock.getAsLong())));
-    }
-
-    /** See {@link Router#refuses}; to be called on the event loop. */
-    public boolean refuses(long account, Operation operation) {
-        return router.refuses(account, operation);
     }
 
     /** Runs a request; to be called on the event loop. */

@@ -281,6 +281,10 @@ public final class StoreLoop implements AutoCloseable {
         return unwrittenBytes.get() < bounds.unwrittenBytes();
     }
 
+    public long unwrittenBytesMax() {
+        return bounds.unwrittenBytes();
+    }
+
     /** For how long on end it has not kept up, or has written nothing of what it was given. */
     long behindNanos() {
         return unwrittenBytes.get() == 0 ? 0 : System.nanoTime() - keptUpAtNanos;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.availability.Subject;
 import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.auth.SigV4Verifier;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -29,34 +29,30 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LeakCheck.class)
 class AccountTurnsTest {
     private static final int FLOOD = 16;
-    private static final String LONG_BODY = "{" + " ".repeat(1 << 20) + "}";
+    private static final int BEYOND_MEMORY = 40 << 20;
+    private static final String LONG_BODY =
+            "{\"TableName\":\"flooded\"" + " ".repeat(1 << 20) + "}";
 
     private final Queue<ApiCall> held = new ConcurrentLinkedQueue<>();
     private final List<RawClient> clients = new ArrayList<>();
     private HttpServer server;
     private RawClient small;
-    private volatile boolean isOverloaded;
 
-    /** Requests without a name are not answered. */
+    /** Scans are not answered. */
     private final class Handler implements ApiHandler {
         @Override
         public void handle(ApiCall call) {
-            if (((ListTablesRequest) call.request()).exclusiveStartTableName().isPresent()) {
+            if (call.request() instanceof ListTablesRequest) {
                 Servers.ECHO.handle(call);
             } else {
                 held.add(call);
             }
         }
-
-        @Override
-        public boolean refuses(long account, Operation operation, int eventLoopIndex) {
-            return isOverloaded;
-        }
     }
 
     @BeforeEach
     void start() throws IOException {
-        var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 100 << 20);
+        var limits = new HttpServerConfig.Limits(100, BEYOND_MEMORY, 4_096, 2_048, 4, 32 << 20);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
         var verifier = SigV4Verifier.permissive().with(CanaryKey.random());
         server = HttpServer.start(config, verifier, new Handler());
@@ -71,7 +67,7 @@ class AccountTurnsTest {
             client.close();
         }
         await().until(() -> {
-            held.forEach(Servers.ECHO::handle);
+            held.forEach(call -> call.fail(HttpResponses.INTERNAL_ERROR));
             return server.openConnections() == 0;
         });
         server.close();
@@ -88,7 +84,7 @@ class AccountTurnsTest {
     }
 
     private void flood() throws IOException {
-        String request = ofAccount(1, RawClient.post("ListTables", LONG_BODY.length())) + LONG_BODY;
+        String request = ofAccount(1, RawClient.post("Scan", LONG_BODY.length())) + LONG_BODY;
         for (int i = 0; i < FLOOD; i++) {
             connect().send(request);
         }
@@ -102,7 +98,7 @@ class AccountTurnsTest {
 
         assertThat(small.exchange(ofAccount(2, RawClient.listTables("mine"))).status())
                 .isEqualTo(200);
-        // Two of them fill the window, and leave it after a second.
+        // One fills the window, which grows by one in half a second.
         int begun = held.size();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
         assertThat(begun).isLessThanOrEqualTo(2 * (int) (seconds + 1));
@@ -111,17 +107,17 @@ class AccountTurnsTest {
     @Test
     void theRequestsOfClientsThatHaveGivenUpAreNotBegun() throws IOException {
         flood();
-        // The next two are begun after a second.
-        await().until(() -> held.size() >= 4);
+
+        await().until(() -> held.size() >= 2);
         ApiCall first = held.element();
-        assertThat(first.gaveUpAfterNanos()).isZero();
+        assertThat(first.hasLeft()).isFalse();
 
         for (RawClient client : clients) {
             client.close();
         }
-        await().until(() -> first.gaveUpAfterNanos() > TimeUnit.MILLISECONDS.toNanos(500));
+        await().until(first::hasLeft);
         await().until(() -> {
-            held.forEach(Servers.ECHO::handle);
+            held.forEach(call -> call.fail(HttpResponses.INTERNAL_ERROR));
             return server.openConnections() == 0;
         });
 
@@ -147,9 +143,7 @@ class AccountTurnsTest {
     void aCanarysRequestThatIsRefusedUnparsedDoesNotCountForTheService() throws IOException {
         Measures measures = new Measures();
         server.countInto(measures);
-        isOverloaded = true;
-
-        String request = RawClient.listTables("one");
+        String request = RawClient.post("ListTables", BEYOND_MEMORY) + " ".repeat(BEYOND_MEMORY);
         String ofCanary = request.replace("Credential=key/", "Credential=STATOR.CANARY/");
         assertThat(small.exchange(ofCanary).status()).isEqualTo(503);
         assertThat(small.exchange(request).status()).isEqualTo(503);
@@ -177,5 +171,32 @@ class AccountTurnsTest {
 
         assertThat(small.read(2)).extracting(Response::status).containsExactly(200, 200);
         assertThat(small.isClosed()).isTrue();
+    }
+
+    @Test
+    void aWriteThatArrivesDuringAPauseIsRefusedAndItsRetryIsNot() throws Exception {
+        String body = "{\"TableName\":\"orders\",\"Key\":{\"p\":{\"S\":\"a\"}}}";
+        String write = RawClient.post("DeleteItem", body.length()) + body;
+        CompletableFuture<Long> paused = new CompletableFuture<>();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        server.eventLoops()
+                .getFirst()
+                .execute(() -> {
+                    paused.complete(System.nanoTime());
+                    resumed.join();
+                });
+        long endNanos = paused.join() + LoopPauses.PAUSE_NANOS;
+        List<RawClient> writers = List.of(small.send(write), connect().send(write));
+        RawClient reader = connect().send(RawClient.listTables("one"));
+        await().until(() -> System.nanoTime() - endNanos > 0);
+        resumed.complete(true);
+
+        for (RawClient writer : writers) {
+            assertThat(writer.read(1).getFirst().text()).contains("was paused");
+        }
+        assertThat(reader.read(1).getFirst().status()).isEqualTo(200);
+        assertThat(held).isEmpty();
+        small.send(write);
+        await().until(() -> held.size() == 1);
     }
 }

@@ -5,7 +5,6 @@ import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.GetItemRequest;
 import dev.stator.core.operations.api.ScanRequest;
-import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.simulator.cluster.ClientCall;
@@ -154,10 +153,7 @@ final class Connection {
                     happened(RareEvent.PARTITION_AHEAD);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());
                 }
-                // Some simulated disks are so slow that a burst is an overload without any fault.
-                case ApiError.ServiceUnavailable refusal
-                        when refusal.equals(Overload.ROUTER.error()) ->
-                        end(Tally.End.NOTHING_DONE, new End.NothingDone());
+
                 case ApiError.ServiceUnavailable(String message) -> {
                     workload.checkers().progress().requestFailed(kind, calledNanos, message);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());

@@ -1,0 +1,166 @@
+package dev.stator.core.admission;
+
+import dev.stator.replication.Invariants;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many requests of one account and kind a router has in flight. The window keeps a backlog at
+ * the router, where its waiting time is known and nothing is spent on it yet. It refuses nothing.
+ *
+ * <p>A request that is slow by nature takes as long among many as among few. One that waits in the
+ * cluster does not. So a full window is doubled, and two answers are compared. If their times have
+ * followed the number in flight, the window falls below both numbers; otherwise it grows on. An
+ * answer that a later request has overtaken says nothing: its delay was its own.
+ */
+final class RequestWindow {
+    static final int MAX = 16_384;
+
+    /** A shorter time is not worth a smaller window. */
+    private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** While nothing is answered, the window grows by its first size so often. */
+    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A window that was not filled for so long shrinks, or a sudden flood would find it open. */
+    private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Numbers in flight that differ by less say nothing about a queue. */
+    private static final double LOG_STEP_MIN = Math.log(1.4);
+
+    private static final int CEILING_TIMES = 3;
+
+    private final int firstSize;
+    private int size;
+    private int inFlight;
+    private long filledAtNanos;
+    private long ceilingNanos;
+    private long heardAtNanos;
+    private boolean hasServed;
+
+    /** When the youngest of the served requests began. */
+    private long servedBegunAtNanos;
+
+    // The answer with which the next one is compared. There is none while lastLoad is zero.
+    private int lastLoad;
+    private long lastBegunAtNanos;
+    private long lastTookNanos;
+
+    RequestWindow(int firstSize) {
+        this.firstSize = firstSize;
+        this.size = firstSize;
+    }
+
+    int size() {
+        return size;
+    }
+
+    int inFlight() {
+        return inFlight;
+    }
+
+    boolean hasRoom() {
+        return inFlight < size;
+    }
+
+    /** Returns how long a request has lately taken in a full window; zero if that is not known. */
+    long tookNanos() {
+        return lastTookNanos;
+    }
+
+    /** Returns the request's load: the number in flight if the window is nearly full, else zero. */
+    int begin(long nowNanos) {
+        if (inFlight++ == 0) {
+            heardAtNanos = nowNanos;
+        }
+        if (hasRoom() && nowNanos - filledAtNanos > UNUSED_NANOS + 2 * lastTookNanos) {
+            resize(Math.max(firstSize, Math.min(size, 2 * inFlight)));
+            filledAtNanos = nowNanos;
+            lastLoad = 0;
+            lastTookNanos = 0;
+        }
+        if (8 * inFlight <= 7 * size) {
+            return 0;
+        }
+        filledAtNanos = nowNanos;
+        return inFlight;
+    }
+
+    /** A request has ended, or waits for something else than the cluster's work. */
+    void leave() {
+        Invariants.check(inFlight > 0, "a request leaves an empty window");
+        inFlight--;
+    }
+
+    /** The cluster has served a request. */
+    void served(int load, long begunAtNanos, long nowNanos) {
+        heardAtNanos = nowNanos;
+        if (!hasServed || begunAtNanos - servedBegunAtNanos > 0) {
+            hasServed = true;
+            servedBegunAtNanos = begunAtNanos;
+        }
+        if (load == 0 || (lastLoad > 0 && begunAtNanos - lastBegunAtNanos < 0)) {
+            return;
+        }
+        long tookNanos = Math.max(1, nowNanos - begunAtNanos);
+        double step = lastLoad == 0 ? 0 : Math.log((double) load / lastLoad);
+        boolean isStep = Math.abs(step) >= LOG_STEP_MIN;
+        if (lastLoad > 0 && !isStep && begunAtNanos - lastBegunAtNanos < lastTookNanos) {
+            return;
+        }
+        moveCeiling(load, tookNanos);
+        double delay = isStep ? Math.log((double) tookNanos / lastTookNanos) : 0;
+        if (tookNanos > ceilingNanos) {
+            resize(Math.min(size, load / 2));
+        } else if (tookNanos <= FAST_NANOS || Math.abs(delay) <= Math.abs(step) / 2) {
+            resize(Math.max(size, 2 * load));
+        } else if (step < 0 || delay > 0) {
+            resize(Math.min(load, lastLoad) * 3 / 4);
+        } else {
+            resize(Math.max(size, load));
+        }
+        lastLoad = load;
+        lastBegunAtNanos = begunAtNanos;
+        lastTookNanos = tookNanos;
+    }
+
+    /**
+     * One of many windows hardly changes the queue that all make together. So none grows at a
+     * multiple of the shortest time, unless that has come suddenly, or stays although the window is
+     * at its least.
+     */
+    private void moveCeiling(int load, long tookNanos) {
+        long fittingNanos = CEILING_TIMES * Math.max(FAST_NANOS, tookNanos);
+        if (fittingNanos < ceilingNanos
+                || lastLoad == 0
+                || tookNanos > CEILING_TIMES * Math.max(ceilingNanos, lastTookNanos)) {
+            ceilingNanos = fittingNanos;
+        } else if (tookNanos > ceilingNanos && load <= leastSize()) {
+            ceilingNanos += ceilingNanos / 4;
+        }
+    }
+
+    private int leastSize() {
+        return Math.max(1, firstSize / 2);
+    }
+
+    /** The cluster has failed a request, by its deadline or for lack of room. */
+    void failed(int load, long begunAtNanos) {
+        if (load > 0 && (!hasServed || begunAtNanos - servedBegunAtNanos > 0)) {
+            resize(Math.min(size, load / 2));
+        }
+    }
+
+    /**
+     * Lets time pass while requests wait. Those in flight may be stuck at a leader that is gone.
+     */
+    void onTick(long nowNanos) {
+        if (!hasRoom() && nowNanos - heardAtNanos >= Math.max(SILENCE_NANOS, 2 * lastTookNanos)) {
+            heardAtNanos = nowNanos;
+            resize(inFlight + firstSize);
+        }
+    }
+
+    private void resize(int wanted) {
+        size = Math.clamp(wanted, leastSize(), MAX);
+    }
+}
