@@ -32,10 +32,6 @@ public final class WaitingRequests<T> {
     /** For how long a refusal, or a client that has given up, is remembered. */
     private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The state of one queue. */
-    public record Status(
-            RequestKind kind, int window, int inFlight, int waiting, long waitNanosMax) {}
-
     /** A request from its arrival until its work ends. */
     public final class Turn {
         private final T request;
@@ -269,6 +265,10 @@ public final class WaitingRequests<T> {
     public boolean isOverloaded() {
         return hasRefused;
     }
+
+    /** The state of one queue. */
+    public record Status(
+            RequestKind kind, int window, int inFlight, int waiting, long waitNanosMax) {}
 
     public List<Status> status() {
         List<Status> all = new ArrayList<>();

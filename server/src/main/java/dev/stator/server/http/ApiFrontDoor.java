@@ -169,7 +169,8 @@ final class ApiFrontDoor {
         if (conversion.isEmpty() || console.isEmpty()) {
             return false;
         }
-        browsers.refuseOtherOrigins(exchange, request, target);
+        exchange.closeToOtherOrigins();
+        browsers.refuseOtherOrigins(request, target);
         exchange.sender().verified(verify(request, target, sent).accountId());
         console.get().convert(exchange, conversion.get(), sent);
         return true;
@@ -190,7 +191,8 @@ final class ApiFrontDoor {
         // A browser may remember a preflight from before the setting changed.
         boolean isUnlisted = exchange.origin() != null && exchange.allowedOrigin() == null;
         if (isUnlisted || operation.get().isForOperators()) {
-            browsers.refuseOtherOrigins(exchange, request, target);
+            exchange.closeToOtherOrigins();
+            browsers.refuseOtherOrigins(request, target);
         }
 
         CallerIdentity caller;

@@ -3,6 +3,7 @@ package dev.stator.server.http;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.config.WebOrigins;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,15 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
     }
 
     /** Refuses a request that a browser sends for a page which this server has not served. */
-    void refuseOtherOrigins(Exchange exchange, HttpRequest request, RequestTarget target) {
-        String origin = exchange.origin();
+    void refuseOtherOrigins(HttpRequest request, RequestTarget target) {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
         String relation = request.headers().get("sec-fetch-site");
         String cause =
-                exchange.allowedOrigin() == null ? ": the setting 'cors' does not list it" : "";
-        exchange.closeToOtherOrigins();
+                origin != null && allowed(origin) == null
+                        ? ": the setting 'cors' does not list it"
+                        : "";
+
         if (origin != null
                 && !(relation == null ? isOf(target, origin) : relation.equals("same-origin"))) {
             throw new ApiException(

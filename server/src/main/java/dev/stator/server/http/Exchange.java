@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
+import dev.stator.server.availability.LoopCounts;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -152,6 +153,10 @@ final class Exchange extends MeasuredRequest {
     }
 
     @Override
+    LoopCounts counts() {
+        return loop().counts();
+    }
+
     LoopContext loop() {
         return connection.loop();
     }

@@ -60,7 +60,7 @@ abstract class MeasuredRequest {
         this.claimedAccount = claimedAccount;
     }
 
-    abstract LoopContext loop();
+    abstract LoopCounts counts();
 
     abstract BodyExcerpt excerpt();
 
@@ -133,7 +133,7 @@ abstract class MeasuredRequest {
             }
         }
         Access access = reads ? Access.READ : Access.WRITE;
-        LoopCounts counts = isOfAccount ? loop().counts().ofAccounts() : loop().counts();
+        LoopCounts counts = isOfAccount ? counts().ofAccounts() : counts();
         counts.countForService(access, outcome, nanos);
         if (isOfAccount) {
             counts.countForTable(account, Subject.WHOLE_ACCOUNT, access, outcome, nanos);
