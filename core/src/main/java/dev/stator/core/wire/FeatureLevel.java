@@ -140,6 +140,9 @@ public final class FeatureLevel {
     /** An import keeps its KMSMasterKeyId, and a prefix may have leading and repeated slashes. */
     public static final int TRANSFERS_AS_SENT = 10;
 
+    /** A leader asks for a split beside a hot key, and auto-admin limits such splits. */
+    public static final int HOT_KEYS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

@@ -1,6 +1,7 @@
 package dev.stator.core.node.replica;
 
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.Verdict;
@@ -123,7 +124,7 @@ final class Heat {
     }
 
     /** Returns the finding of the current window, and begins the next one. */
-    Finding endWindow(SplitLimits limits, KeyRange range, long nowNanos) {
+    Finding endWindow(SplitLimits limits, KeyRange range, int level, long nowNanos) {
         double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean isHot =
                 (writes + reads / (double) Finding.WRITE_WEIGHT) / seconds
@@ -142,7 +143,7 @@ final class Heat {
         }
         Optional<PlacementKey> bound =
                 Optional.ofNullable(verdict == Verdict.SPLIT_FOR_HEAT ? candidate : null);
-        hotKeys = wasOverCap ? hotKeys : null;
+        hotKeys = wasOverCap && level >= FeatureLevel.HOT_KEYS ? hotKeys : null;
         Optional<PlacementKey> beside =
                 Optional.ofNullable(hotKeys).flatMap(keys -> keys.splitPoint(range, nowNanos));
         // The two kinds of split take turns, since auto-admin limits those for hot keys.

@@ -398,7 +398,10 @@ public final class ReplicaStorage implements PartitionHost {
     public void accessed(PlacementKey key, boolean writes) {
         SplitLimits limits = shard.port().splitLimits();
         if (heat.isWindowOver(limits, shard.nowNanos())) {
-            host.found(heat.endWindow(limits, partition.descriptor().range(), shard.nowNanos()));
+            int level = shard.port().featureLevel();
+            host.found(
+                    heat.endWindow(
+                            limits, partition.descriptor().range(), level, shard.nowNanos()));
         }
         heat.count(key, writes);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ShardFixture;
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.AttributeValue;
@@ -37,7 +38,7 @@ class HeatTest {
             heat.count(keys.apply(number++), true);
         }
         nowNanos += SECOND;
-        Finding finding = heat.endWindow(LIMITS, KeyRange.ALL, nowNanos);
+        Finding finding = heat.endWindow(LIMITS, KeyRange.ALL, FeatureLevel.HIGHEST, nowNanos);
         return windows == 1 ? finding : windows(windows - 1, writes, keys);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.admission.PartitionBuckets.Verdict;
 import dev.stator.core.metering.Charge;
+import dev.stator.core.node.ShardFixture;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.AttributeValue.S;
@@ -110,5 +112,19 @@ class HotKeysTest {
         assertThat(isolate(step -> get(key("moving" + step / 140, "")))).isEqualTo(KeyRange.ALL);
         neighboursPerStep = 0;
         assertThat(isolate(_ -> get(HOT))).isEqualTo(KeyRange.ALL);
+    }
+
+    @Test
+    void noSplitIsAskedOfAnAutoAdminThatMayNotLimitIt() {
+        for (int level : List.of(9, 10)) {
+            Heat heat = new Heat(ShardFixture.replica(ShardFixture.A), 0);
+            for (int step = 0; step < 200; step++) {
+                heat.offerKey(get(HOT), 0.1, true, step * STEP_NANOS);
+                heat.offerKey(get(key("p" + step, "1")), 0.01, true, step * STEP_NANOS);
+            }
+            SplitLimits limits = new SplitLimits(Long.MAX_VALUE, 1_000, 10 * STEP_NANOS);
+            var finding = heat.endWindow(limits, KeyRange.ALL, level, 200 * STEP_NANOS);
+            assertThat(finding.key().isPresent()).isEqualTo(level == 10);
+        }
     }
 }
