@@ -396,8 +396,7 @@ final class Draft {
 
     /** Returns whether a window may need a log object that was bad when its turn came. */
     boolean keepsLogs() {
-        return findings.all().stream()
-                .filter(each -> each.kind() != Kind.COPY && each.kind() != Kind.LATE_WRITE)
+        return findings.lastDamage().stream()
                 .anyMatch(each -> retentionMicros() - each.foundMicros() < Sweep.KEPT_MICROS);
     }
 

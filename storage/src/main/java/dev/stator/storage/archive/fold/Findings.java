@@ -1,12 +1,16 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.storage.archive.manifest.Finding;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The most recent findings of an epoch. Closed ones give way first. */
+/** The most recent findings of an epoch. Closed ones give way first, the last damage never. */
 final class Findings {
     private final List<Finding> all;
 
@@ -31,11 +35,9 @@ final class Findings {
             return false;
         }
         if (all.size() >= ArchiveStatus.FINDINGS_MAX) {
-            all.remove(
-                    all.stream()
-                            .filter(other -> !other.isOpen())
-                            .findFirst()
-                            .orElse(all.getFirst()));
+            List<Finding> others = new ArrayList<>(all);
+            lastDamage().ifPresent(others::remove);
+            all.remove(Collections.min(others, Comparator.comparing(Finding::isOpen)));
         }
         return all.add(finding);
     }
@@ -43,5 +45,12 @@ final class Findings {
     void closeIf(Predicate<Finding> isOver) {
         all.replaceAll(
                 finding -> finding.isOpen() && isOver.test(finding) ? finding.closed() : finding);
+    }
+
+    Optional<Finding> lastDamage() {
+        List<Kind> harmless = List.of(Kind.COPY, Kind.LATE_WRITE, Kind.TOO_LARGE);
+        return all.stream()
+                .filter(each -> !harmless.contains(each.kind()))
+                .max(Comparator.comparingLong(Finding::foundMicros));
     }
 }

@@ -132,8 +132,9 @@ final class Fold {
                 done(name);
                 break;
             }
-            // The marks of an object that is read again would look like a clock that goes back.
-            if (!(record instanceof ArchiveRecord.Mark) || !logs.isFolded(name)) {
+            if (record instanceof ArchiveRecord.Mark mark && logs.isFolded(name)) {
+                draft.clocks().takeLate(mark);
+            } else {
                 take(name.node(), record);
                 draft.changed();
             }

@@ -188,6 +188,15 @@ final class WrongClocks {
         chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
     }
 
+    /** Takes only the doubt of a mark out of turn, whose clock would seem to have gone back. */
+    void takeLate(ArchiveRecord.Mark mark) {
+        DraftTable table = draft.table(mark.table());
+        if (table != null && !mark.dating().doubt().isEmpty()) {
+            refuse(table, table.chain(mark.group()), mark.lsn(), mark.dating().doubt());
+            draft.changed();
+        }
+    }
+
     private void takeDating(DraftTable table, DraftChain chain, ArchiveRecord record) {
         chain.clock().hasNews = true;
         if (!record.dating().isPresent()) {
@@ -198,15 +207,15 @@ final class WrongClocks {
             see(table, chain, new Reading(record.lsn(), doubt.fromMicros() - 1), false);
         }
         see(table, chain, new Reading(record.lsn(), record.dating().micros()), doubt.isSkipped());
+        refuse(table, chain, record.lsn(), doubt);
+    }
+
+    private void refuse(DraftTable table, DraftChain chain, long lsn, Dating.Doubt doubt) {
         for (Gap possible :
                 doubt.isSkipped() ? chain.clock().silences : List.of(new Gap(0, Gap.OPEN))) {
-            refuse(
-                    table,
-                    chain,
-                    record.lsn(),
-                    new Gap(
-                            Math.max(doubt.fromMicros(), possible.fromMicros()),
-                            Math.min(doubt.toMicros(), possible.toMicros())));
+            long from = Math.max(doubt.fromMicros(), possible.fromMicros());
+            long to = Math.min(doubt.toMicros(), possible.toMicros());
+            refuse(table, chain, lsn, new Gap(from, to));
         }
     }
 

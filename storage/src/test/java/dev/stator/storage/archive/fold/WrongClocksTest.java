@@ -435,4 +435,31 @@ class WrongClocksTest {
 
         assertThat(log.textsAt(corrected + SECOND)).containsExactly("ahead");
     }
+
+    @Test
+    void aLogObjectThatReadsWellLaterBringsTheDoubtsOfItsMarks() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Entry ahead = log.put(1, "b");
+        long now = archive.nowMicros;
+        Dating dating = new Dating(now, new Doubt(before + 1, now, false));
+        String name =
+                archive.upload(
+                        0,
+                        ahead,
+                        new Mark(log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+        byte[] bytes = store.objects.read(name);
+        store.replace(name, new byte[bytes.length]);
+        long after = fold(log.put(1, "c"));
+        for (int hour = 0; hour < 4; hour++) {
+            archive.nowMicros += HOUR;
+            fold();
+        }
+        assertThat(log.window().contains(after)).isFalse();
+
+        store.replace(name, bytes);
+        archive.nowMicros += HOUR;
+        fold();
+        assertThat(log.textsAt(after)).containsExactly("c");
+        assertRefused(now - 1);
+    }
 }
