@@ -49,8 +49,11 @@ final class ExportTimes {
                                 .map(window ->
                                         TimeUnit.MICROSECONDS.toMillis(window.earliestMicros()))
                                 .orElse(0L));
+        // Where the window was cut, an earlier export may end at the time that is asked for.
+        boolean isCut = earliest > recovery.sinceMillis();
         return asked.reading(
-                ((TransferSpec.Export) asked.spec()).from(millis -> meantFrom(millis, earliest)),
+                ((TransferSpec.Export) asked.spec())
+                        .from(millis -> isCut ? millis : meantFrom(millis, earliest)),
                 PointInTimeRecovery.meantMillis(asked.atMillis(), earliest));
     }
 

@@ -276,7 +276,12 @@ class TransferAdminTest {
         assertThat(only(export(Optional.of(second))).atMillis()).isEqualTo(second + 300);
         assertThat(errorOf(export(Optional.of(second - 1_000))))
                 .isInstanceOf(ApiError.InvalidExportTime.class);
+        assertThat(errorOf(world.ask(incrementFrom(second))))
+                .as("an increment would lack the changes that the window has dropped")
+                .isInstanceOf(ApiError.InvalidExportTime.class);
+    }
 
+    private AdminRequest.StartTransfer incrementFrom(long second) {
         TransferSpec spec =
                 new TransferSpec.Export(
                         PATH,
@@ -287,9 +292,16 @@ class TransferAdminTest {
                                 new TransferSpec.Increment(second, TransferSpec.View.NEW_IMAGE)),
                         TransferSpec.Sse.NONE,
                         ExportFilter.NONE);
-        var request = new AdminRequest.StartTransfer(source(), "local", Optional.of("token"), spec);
+        return new AdminRequest.StartTransfer(source(), "local", Optional.of("token"), spec);
+    }
+
+    @Test
+    void anIncrementFromTheSecondOfEnablingBeginsAfterThatMoment() {
+        long since = Objects.requireNonNull(source().settings().recovery()).sinceMillis();
+        world.run(910_000);
+        var request = incrementFrom(since - since % 1_000);
         Transfer increment = only(world.ask(request));
-        assertThat(increment.fromMicros()).contains(second * 1_000 + 300_999);
+        assertThat(increment.fromMicros()).contains(since * 1_000 + 999);
         assertThat(only(world.ask(request)).id()).isEqualTo(increment.id());
     }
 }
