@@ -36,7 +36,7 @@ final class EpochClaim {
     static final int EARLIER_MAX = 64;
 
     /** A clock that comes back within this time was behind, as within an epoch. */
-    private static final long BEHIND_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+    static final long BEHIND_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
 
     /** A clock that runs steadily is read more often. */
     private static final long READING_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
@@ -58,8 +58,8 @@ final class EpochClaim {
     /** This tenure's last reading of a wall clock below the highest on record, or zero. */
     private long behindMillis;
 
-    /** The end of an earlier epoch that the wall clock has jumped back to, or zero. */
-    private long returnedMillis;
+    /** When the wall clock was last seen at its recent height. */
+    private long highNanos;
 
     /** The epochs that were left before the feature level allowed to record them. */
     private final List<EarlierEpoch> unrecorded = new ArrayList<>();
@@ -67,6 +67,7 @@ final class EpochClaim {
     EpochClaim(AdminContext context, ArchivePort port) {
         this.context = context;
         this.port = port;
+        highNanos = context.nowNanos();
     }
 
     /**
@@ -123,35 +124,33 @@ final class EpochClaim {
 
     /** An epoch gives no moments if its clock was below those before it and after it. */
     private long leftMillis(EpochRecord left) {
-        long nowMillis = context.wallMillis();
-        long end = Math.max(left.sinceMillis(), left.seen().untilMillis()) + READING_MILLIS_MAX;
-        var before = left.earlier().stream().mapToLong(each -> each.seen().untilMillis());
-        return before.anyMatch(millis -> end < millis && millis <= nowMillis) ? 0 : nowMillis;
+        long end = Math.max(left.sinceMillis(), left.seen().untilMillis());
+        return left.earlier().stream().anyMatch(each -> hasReturned(each, left.sinceMillis(), end))
+                ? 0
+                : context.wallMillis();
+    }
+
+    /** A slow clock that returns skips an epoch's end, and as much time as it had fallen. */
+    private boolean hasReturned(EarlierEpoch earlier, long fallenMillis, long shownMillis) {
+        long until = earlier.seen().untilMillis();
+        return shownMillis + READING_MILLIS_MAX < until
+                && until <= context.wallMillis()
+                && context.wallMillis() - shownMillis > until - fallenMillis - BEHIND_MILLIS_MAX;
     }
 
     /** Returns whether the epoch has believed a slow clock, and offers its predecessor's time. */
     boolean hasRepeated(ArchiveStatus.Window window) {
+        long returnedMillis = record().clock().returnedMillis();
         return record().sinceMillis() < returnedMillis
                 && window.earliestMicros() < TimeUnit.MILLISECONDS.toMicros(returnedMillis);
     }
 
-    /**
-     * Gives an epoch its moments back if the clock that left it has soon jumped back beyond them.
-     */
-    private EarlierEpoch confirmed(EarlierEpoch earlier) {
+    /** An epoch gets its moments back only if the clock that left it returns soon. */
+    private boolean isReturnTo(EarlierEpoch earlier, boolean mayBeLate) {
         long shownMillis = behindMillis == 0 ? record().clock().lastMillis() : behindMillis;
-        long until = earlier.seen().untilMillis();
-        if (!earlier.isAboveClock(until)
-                || until <= shownMillis + READING_MILLIS_MAX
-                || until > context.wallMillis()) {
-            return earlier;
-        }
-        boolean isSoon = Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX;
-        boolean isFirst = record().clock().highestMillis() < until + BEHIND_MILLIS_MAX;
-        if (isFirst && (isSoon || !earlier.damage().cause().isEmpty())) {
-            returnedMillis = until;
-        }
-        return isSoon ? earlier.leftAt(context.wallMillis()) : earlier;
+        return earlier.isAboveClock(earlier.seen().untilMillis())
+                && hasReturned(earlier, earlier.leftMillis(), shownMillis)
+                && (mayBeLate || Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX);
     }
 
     /** Reads the wall clock, and returns whether a write of the record would note a new doubt. */
@@ -163,16 +162,31 @@ final class EpochClaim {
                         .max()
                         .orElse(0);
         ClockReadings known = record().clock();
+        highNanos = known.isBelow(context.wallMillis()) ? highNanos : context.nowNanos();
         ClockReadings next = clock(record().earlier(), false);
+        if (next.returnedMillis() != known.returnedMillis()) {
+            return true;
+        }
         behindMillis = next.lastMillis() < known.highestMillis() ? next.lastMillis() : behindMillis;
         return next.isInDoubt() != known.isInDoubt()
+                || next.isBelow(next.lastMillis()) != known.isBelow(known.lastMillis())
                 || next.doubtedMillis() != known.doubtedMillis();
     }
 
     private ClockReadings clock(List<EarlierEpoch> earlier, boolean beginsEpoch) {
         long reached =
                 earlier.stream().mapToLong(each -> each.seen().untilMillis()).max().orElse(0);
-        return record().clock().next(context.wallMillis(), reached, gapEndMillis, beginsEpoch);
+        ClockReadings known = record().clock();
+        long returned =
+                earlier.stream()
+                        .filter(each -> isReturnTo(each, !each.damage().cause().isEmpty()))
+                        .mapToLong(each -> each.seen().untilMillis())
+                        .filter(until -> known.recentMillis() < until + BEHIND_MILLIS_MAX)
+                        .reduce(known.returnedMillis(), Math::max);
+        boolean stays = context.nowNanos() - highNanos >= BEHIND_MILLIS_MAX * 1_000_000;
+        ClockReadings next = known.next(context.wallMillis(), reached, gapEndMillis, beginsEpoch);
+        return next.with(
+                stays ? next.lastMillis() : next.recentMillis(), beginsEpoch ? 0 : returned);
     }
 
     boolean recordsHistory() {
@@ -187,11 +201,12 @@ final class EpochClaim {
     /** Adds the epochs that were left, the place of a new one, and the clock. */
     private EpochRecord completed(EpochRecord next) {
         List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
-        earlier.replaceAll(this::confirmed);
         unrecorded.stream()
                 .filter(left ->
                         next.earlier().stream().noneMatch(known -> known.epoch() == left.epoch()))
                 .forEach(earlier::add);
+        ClockReadings clock = clock(earlier, next.epoch() != record().epoch());
+        earlier.replaceAll(it -> isReturnTo(it, false) ? it.leftAt(clock.lastMillis()) : it);
         while (earlier.size() > EARLIER_MAX) {
             EarlierEpoch least =
                     Collections.min(
@@ -212,7 +227,7 @@ final class EpochClaim {
                         : next.seen(),
                 earlier,
                 next.lost(),
-                clock(earlier, next.epoch() != record().epoch()));
+                clock);
     }
 
     private boolean hasBackups(EarlierEpoch earlier) {

@@ -204,7 +204,7 @@ public record EpochHistory(
     /** Returns the moments from one on that an epoch has lost, and that no other has. */
     public List<Loss> losses(
             EarlierEpoch earlier, TableId table, Optional<Window> present, long fromMicros) {
-        if (earlier.leftMillis() == 0
+        if ((earlier.leftMillis() == 0 && !isLostToClock(earlier))
                 || earlier.damage().isAccepted(table)
                 || wasMistake(earlier)) {
             return List.of();
@@ -238,9 +238,9 @@ public record EpochHistory(
                                     loss.cause()));
         }
         EarlierEpoch.Seen seen = earlier.seen();
-        long reached = isAboveClock(earlier) ? seen.untilMillis() : seen.retentionMillis();
+        long reached = isLostToClock(earlier) ? seen.untilMillis() : seen.retentionMillis();
         long toMicros =
-                earlier.wasMissing() || isAboveClock(earlier)
+                earlier.wasMissing() || isLostToClock(earlier)
                         ? TimeUnit.MILLISECONDS.toMicros(Math.max(earlier.leftMillis(), reached))
                         : earlier.untilMicros();
         return absence(earlier)
@@ -262,7 +262,17 @@ public record EpochHistory(
         if (check.contents().orElse(null) instanceof Missing(String cause)) {
             return Optional.of(cause);
         }
-        return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> isAboveClock(earlier));
+        return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> isLostToClock(earlier));
+    }
+
+    /** A short slow epoch is no loss. Its predecessor counts as left when the clock returned. */
+    private boolean isLostToClock(EarlierEpoch earlier) {
+        int index = record.earlier().indexOf(earlier);
+        long before = index > 0 ? record.earlier().get(index - 1).leftMillis() : 0;
+        long length = earlier.seen().untilMillis() - Math.max(before, earlier.sinceMillis());
+        return earlier.leftMillis() == 0
+                ? length >= EpochClaim.BEHIND_MILLIS_MAX
+                : isAboveClock(earlier);
     }
 
     /** The check cuts the windows where a jump ahead explains that they end above the clock. */

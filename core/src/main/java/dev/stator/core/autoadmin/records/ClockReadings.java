@@ -6,10 +6,17 @@ package dev.stator.core.autoadmin.records;
  *
  * @param isInDoubt whether the last reading was below the highest, or in a gap of a wrong clock
  * @param doubtedMillis writes before this time may be stamped too early; zero if none is known
+ * @param recentMillis like the highest, but it falls to a clock that stays below it
+ * @param returnedMillis the end of an earlier epoch that this epoch's clock has jumped to, or zero
  */
 public record ClockReadings(
-        long lastMillis, long highestMillis, boolean isInDoubt, long doubtedMillis) {
-    public static final ClockReadings NONE = new ClockReadings(0, 0, false, 0);
+        long lastMillis,
+        long highestMillis,
+        boolean isInDoubt,
+        long doubtedMillis,
+        long recentMillis,
+        long returnedMillis) {
+    public static final ClockReadings NONE = new ClockReadings(0, 0, false, 0, 0, 0);
 
     /** The right clocks of two nodes differ by no more. */
     private static final long SKEW_MILLIS = 1_000;
@@ -23,11 +30,23 @@ public record ClockReadings(
         long highest = Math.max(wallMillis, Math.max(highestMillis, reachedMillis));
         boolean doubts = Math.max(highest - SKEW_MILLIS, gapEndMillis) > wallMillis;
         long untilMillis = Math.max(doubtedMillis, doubts ? 0 : gapEndMillis);
-        boolean endsNow = doubts ? beginsEpoch : isInDoubt;
+        boolean endsNow =
+                (doubts ? beginsEpoch : isInDoubt) || (isBelow(lastMillis) && !isBelow(wallMillis));
         return new ClockReadings(
                 wallMillis,
                 highest,
                 doubts,
-                endsNow ? wallMillis : Math.min(wallMillis, untilMillis));
+                endsNow ? wallMillis : Math.min(wallMillis, untilMillis),
+                Math.max(recentMillis, wallMillis),
+                returnedMillis);
+    }
+
+    public boolean isBelow(long wallMillis) {
+        return wallMillis < recentMillis - SKEW_MILLIS;
+    }
+
+    public ClockReadings with(long recent, long returned) {
+        return new ClockReadings(
+                lastMillis, highestMillis, isInDoubt, doubtedMillis, recent, returned);
     }
 }

@@ -182,6 +182,8 @@ public record EpochRecord(
             out.writeFixed64(clock.highestMillis());
             out.writeBoolean(clock.isInDoubt());
             out.writeFixed64(clock.doubtedMillis());
+            out.writeFixed64(clock.recentMillis());
+            out.writeFixed64(clock.returnedMillis());
             item.put(HISTORY, new AttributeValue.B(out.toBytes()));
         }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
@@ -201,7 +203,12 @@ public record EpochRecord(
             lost = Stream.generate(() -> readLoss(in)).limit(in.readCount(1)).toList();
             clock =
                     new ClockReadings(
-                            in.readFixed64(), in.readFixed64(), in.readBoolean(), in.readFixed64());
+                            in.readFixed64(),
+                            in.readFixed64(),
+                            in.readBoolean(),
+                            in.readFixed64(),
+                            in.readFixed64(),
+                            in.readFixed64());
             in.expectEnd();
         }
         return new EpochRecord(

@@ -19,6 +19,7 @@ class EpochRecordTest {
             00000000080105746865726509000000000000000a000000000000000b04676f6e65010c010d010e0000
             00000000000f000000000000001003626164000000000000001100000000000000120100000000000000
             13
+            00000000000000140000000000000015
             """;
 
     private final EpochRecord plain = EpochRecord.NONE.begunBy(1, 2, "why");
@@ -39,7 +40,7 @@ class EpochRecordTest {
                         new Seen("here", 3, 4, 5),
                         List.of(earlier),
                         List.of(new Loss(new TableId(14), 15, 16, "bad")),
-                        new ClockReadings(17, 18, true, 19));
+                        new ClockReadings(17, 18, true, 19, 20, 21));
         Item item = EpochRecord.FORMAT.encode().apply(record, "write");
 
         assertThat(item.get("History"))
