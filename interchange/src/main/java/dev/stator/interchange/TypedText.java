@@ -12,7 +12,8 @@ public final class TypedText {
             "\\$\\{.*}|\\$\\(.+\\)|\\$?\\{\\{.+}}|%[A-Z_][A-Z0-9_]{2,}%|\\$[A-Z_][A-Z0-9_]+|\\$env:\\w+|<%.+%>|<[\\w -]+>";
 
     private static final Pattern UNEXPANDED =
-            Pattern.compile("^~[\\w-]*([/\\\\]|$)|(^|/)\\$\\w+(/|$)|" + PLACEHOLDER);
+            Pattern.compile(
+                    "^~[\\w-]*$|^(~[\\w.-]*|%\\w+%)[/\\\\]|(^|/)\\$\\w+(/|$)|" + PLACEHOLDER);
 
     private TypedText() {}
 

@@ -10,9 +10,9 @@ import java.util.zip.Inflater;
 import java.util.zip.ZipException;
 
 /**
- * Decompresses all members of a gzip file (RFC 1952). Only zeros may follow the last one, as {@code
- * gzip -t} has it. A file that is cut short gives an {@link EOFException}, and other damage a
- * {@link ZipException}.
+ * Decompresses all members of a gzip file (RFC 1952). Only zeros and line ends may follow the last
+ * one. A file that is cut short gives an {@link EOFException}, and other damage a {@link
+ * ZipException}.
  *
  * <p>The JDK's stream takes a damaged header of a later member for the end of the file, and calls
  * itself once for each empty member.
@@ -76,7 +76,7 @@ public class GzipStream extends InputStream {
     private boolean beginMember() throws IOException {
         long start = filledBytes - input.remaining();
         boolean isPadded = false;
-        while (hasInput() && buffer[input.position()] == 0) {
+        while (hasInput() && "\0\r\n".indexOf(buffer[input.position()]) >= 0) {
             input.get();
             isPadded = true;
         }

@@ -25,8 +25,8 @@ class GzipStreamTest {
     }
 
     @Test
-    void onlyZerosMayFollowTheLastMember() throws IOException {
-        assertThat(read(HexFormat.of().parseHex(MEMBER.repeat(2_000) + "0000")))
+    void onlyZerosAndLineEndsMayFollowTheLastMember() throws IOException {
+        assertThat(read(HexFormat.of().parseHex(MEMBER.repeat(2_000) + "00000d0a")))
                 .isEqualTo("abc".repeat(2_000));
         assertThatThrownBy(() -> read(HexFormat.of().parseHex(MEMBER + "00" + MEMBER)))
                 .hasMessageContaining("from offset " + MEMBER.length() / 2);

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class ConfigSection {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
-    /** A random secret may have any of these signs, so inside a value only capitals count. */
+    /**
+     * A random secret may have any of these signs, so a name needs capitals, an underscore, or
+     * brackets at both ends.
+     */
     private static final Pattern UNEXPANDED =
-            Pattern.compile(TypedText.PLACEHOLDER + "|.*\\$\\{[A-Z_][A-Z0-9_]+([:?-].*)?}.*");
+            Pattern.compile(
+                    TypedText.PLACEHOLDER
+                            + "|.*\\$\\{([A-Z_][A-Z0-9_]+|[a-z]+_\\w+)([:?-].*)?}.*|\\$[a-z]+_[a-z_]+"
+                            + "|#\\{[\\w.]+}#?|\\(\\([\\w./-]+\\)\\)|%env\\(.+\\)%|<path:.+>");
 
     private final YamlNode.Mapping mapping;
     private final String fileName;
@@ -47,6 +53,10 @@ final class ConfigSection {
      * Replaces a whole {@code ${NAME}}, and refuses other placeholders. No error quotes a value.
      */
     private static String expanded(String text) {
+        // This is null in YAML. It stays text until here, as a directory in use may have that name.
+        if (text.equals("~")) {
+            throw new ConfigException("has no value");
+        }
         if (UNEXPANDED.matcher(text.strip()).matches() && !VARIABLE.matcher(text).matches()) {
             throw new ConfigException(
                     "has a placeholder that is not expanded; only a whole value ${NAME} is replaced from the environment");

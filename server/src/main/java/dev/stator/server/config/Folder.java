@@ -29,6 +29,10 @@ public enum Folder {
                     "(?i)([^/]*:|\\\\\\\\|(s3|https?)//).*"
                             + "|(localhost|\\d+(\\.\\d+){3}|[\\w.-]+\\.(com|net|org|io|internal|svc|cluster\\.local))(/.*)?");
 
+    /** The colons of a time, as in {@code run-$(date -Is)}, make no address. */
+    private static final String TIME =
+            "(\\d{4}-?\\d\\d-?\\d\\d.|(?<![^-_])\\d\\d:)\\d\\d:\\d\\d[\\d:.,+-]*";
+
     private final String otherForms;
 
     /** Matches a name in a directory that is in use. An archive has a cluster's UUID. */
@@ -101,7 +105,7 @@ public enum Folder {
         boolean isOfWindows = File.separatorChar == '\\' && Path.of(text).isAbsolute();
         boolean isShare =
                 text.startsWith("//") && !Files.exists(Path.of("/", text.split("/+", -1)[1]));
-        return !isOfWindows && (isShare || ADDRESS.matcher(text).matches())
+        return !isOfWindows && (isShare || ADDRESS.matcher(text.replaceAll(TIME, "0")).matches())
                 ? "looks like an address; a network share must be mounted"
                 : "";
     }

@@ -66,6 +66,8 @@ final class YamlDocument {
                             + ": not YAML: "
                             + e.getProblem()
                             + advice);
+        } catch (NumberFormatException _) {
+            throw new ConfigException(fileName + ": not YAML: an escape \\U is beyond Unicode");
         } catch (YamlEngineException e) {
             throw new ConfigException(fileName + ": not YAML: " + e.getMessage());
         }
@@ -111,8 +113,7 @@ final class YamlDocument {
         }
         int line = line(event.getStartMark());
         if (event instanceof ScalarEvent scalar) {
-            boolean isNull =
-                    tag.isEmpty() && scalar.isPlain() && scalar.getValue().matches("null|~");
+            boolean isNull = tag.isEmpty() && scalar.isPlain() && scalar.getValue().equals("null");
             return new YamlNode.Scalar(isNull ? "" : scalar.getValue(), line);
         }
         return event instanceof MappingStartEvent

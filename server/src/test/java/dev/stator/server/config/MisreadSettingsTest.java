@@ -57,6 +57,13 @@ class MisreadSettingsTest {
                 "'{{.key}}'",
                 "'%KEY%'",
                 "<your-key>",
+                "~",
+                "$my_key",
+                "hidden-${my_key}",
+                "'#{KEY}#'",
+                "((key))",
+                "'%env(KEY)%'",
+                "<path:vault/data#key>",
                 "!env hidden",
                 "!hidden",
                 "!!binary aGlkZGVu",
@@ -86,6 +93,10 @@ class MisreadSettingsTest {
                 "10.0.0.9/b",
                 "~/x",
                 "$HOME/x",
+                "~john.doe/x",
+                "%AppData%/x",
+                "fd00::10:20",
+                "nas01:22/x",
                 "/mnt/${DISK}/x",
                 "\\\\nas\\x",
                 "//no-such-nas/x",
@@ -107,6 +118,9 @@ class MisreadSettingsTest {
                 "./nas:",
                 "/mnt/a:b",
                 "offsite",
+                "run-2026-12-29T08:00:00+01:00",
+                "2026-12-29_08:00/x",
+                "run-08:00:00",
                 "archive.old",
                 "../x~",
                 "my archive",
@@ -118,7 +132,7 @@ class MisreadSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nas:/export", "~/x", "${NO_SUCH_NAME}"})
+    @ValueSource(strings = {"nas:/export", "~", "~/x", "${NO_SUCH_NAME}"})
     void aFolderStaysOnceItHoldsAnArchive(String text) throws IOException {
         Path folder = directory.resolve(text);
         Files.createDirectories(folder.resolve("other"));
@@ -150,6 +164,11 @@ nodes:
                 .hasMessageContaining("underscore");
         assertThatThrownBy(() -> read(key + ": ftp://store/a_b"))
                 .hasMessageNotContaining("underscore");
+    }
+
+    @Test
+    void anEscapeBeyondUnicodeIsNotYaml() {
+        assertThatThrownBy(() -> read("host: \"\\U99999999\"")).hasMessageContaining("not YAML");
     }
 
     @Test
