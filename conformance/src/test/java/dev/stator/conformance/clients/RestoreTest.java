@@ -514,11 +514,13 @@ class RestoreTest {
                 "ValidationException",
                 "cross-region",
                 request -> request.sourceTableName(null).sourceTableArn(table));
-        client.restoreTableToPointInTime(request ->
-                request.sourceTableArn(table)
-                        .targetTableName("far")
-                        .restoreDateTime(moment)
-                        .sseSpecificationOverride(sse -> sse.enabled(false)));
+        var far =
+                client.restoreTableToPointInTime(request ->
+                        request.sourceTableArn(table)
+                                .targetTableName("far")
+                                .restoreDateTime(moment)
+                                .sseSpecificationOverride(sse -> sse.enabled(false)));
+        assertThat(far.tableDescription().restoreSummary().sourceTableArn()).isEqualTo(table);
         await("far");
         assertThat(scan("far", null)).isEqualTo(before);
 
@@ -534,10 +536,13 @@ class RestoreTest {
                                 .backupDetails()
                                 .backupStatusAsString()
                                 .equals("AVAILABLE"));
-        client.restoreTableFromBackup(request ->
-                request.backupArn(backup.replace("us-east-1", "eu-west-1"))
-                        .targetTableName("farther")
-                        .sseSpecificationOverride(sse -> sse.enabled(true)));
+        var farther =
+                client.restoreTableFromBackup(request ->
+                        request.backupArn(backup.replace("us-east-1", "eu-west-1"))
+                                .targetTableName("farther")
+                                .sseSpecificationOverride(sse -> sse.enabled(true)));
+        assertThat(farther.tableDescription().restoreSummary().sourceBackupArn())
+                .contains(":eu-west-1:");
         await("farther");
         assertThat(scan("farther", null)).isEqualTo(before);
     }

@@ -161,7 +161,8 @@ class WarmThroughputTest {
     }
 
     private static TableDescription describe(TableDescriptor table) {
-        return new TableDescriptions("eu-stator-1", 0).describe(table, TableContents.NONE);
+        return new TableDescriptions("eu-stator-1", 0, "eu-stator-1")
+                .describe(table, TableContents.NONE);
     }
 
     @Test
@@ -169,7 +170,7 @@ class WarmThroughputTest {
         SequencedMap<String, ProvisionedThroughput> indexes = new LinkedHashMap<>();
         indexes.put("byX", new ProvisionedThroughput(0, 5_000));
         TableDescription described =
-                new TableDescriptions("eu-stator-1", 0)
+                new TableDescriptions("eu-stator-1", 0, "eu-stator-1")
                         .describeWarming(
                                 cluster.descriptor("abc"),
                                 TableContents.NONE,

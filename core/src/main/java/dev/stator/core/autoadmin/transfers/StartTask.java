@@ -52,7 +52,7 @@ abstract class StartTask extends ClientTask {
                                         < TOKEN_MILLIS)
                 .findFirst()
                 .map(known ->
-                        isSame(known.spec().withoutTableKey(), request.spec().withoutTableKey())
+                        isSame(known, request.spec())
                                         && known.table().name().equals(table.name())
                                         && known.table().key().equals(table.key())
                                 ? answerOf(known)
@@ -61,15 +61,14 @@ abstract class StartTask extends ClientTask {
     }
 
     /** An increment that was asked for from the earliest moment begins up to a second later. */
-    private static boolean isSame(TransferSpec known, TransferSpec asked) {
-        if (known instanceof TransferSpec.Export begun
-                && begun.increment().filter(it -> it.fromMillis() % 1_000 != 0).isPresent()
-                && asked instanceof TransferSpec.Export again) {
-            long fromMillis = begun.increment().orElseThrow().fromMillis();
-            return begun.equals(
-                    again.from(millis -> ExportTimes.meantFrom(millis, fromMillis - 1)));
-        }
-        return known.equals(asked);
+    private static boolean isSame(Transfer known, TransferSpec asked) {
+        var recovery = known.table().settings().recovery();
+        return known.spec().withoutTableKey().equals(asked.withoutTableKey())
+                || (recovery != null
+                        && asked instanceof TransferSpec.Export again
+                        && again.from(millis ->
+                                        ExportTimes.meantFrom(millis, recovery.sinceMillis()))
+                                .equals(known.spec()));
     }
 
     private static AdminResponse answerOf(Transfer transfer) {

@@ -110,6 +110,8 @@ public final class BackupOperations {
         TableDescriptor target =
                 RestoredTables.of(
                         backup.table(), request.targetTableName(), request.overrides(), context);
+        TableDescriptions descriptions =
+                TableDescriptions.restoring(context, tableOf(request.backupArn()).region());
         context.callAdmin(
                 new AdminRequest.RestoreBackup(backup.key(), target),
                 response -> {
@@ -117,8 +119,7 @@ public final class BackupOperations {
                         case AdminResponse.Table(TableDescriptor table, TableContents contents) ->
                                 context.answer(
                                         new RestoreTableResponse(
-                                                TableDescriptions.at(context)
-                                                        .describe(table, contents)));
+                                                descriptions.describe(table, contents)));
                         case AdminResponse.Backups _ -> context.fail(notFound(request.backupArn()));
                         case AdminResponse.Failed(ApiError error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);

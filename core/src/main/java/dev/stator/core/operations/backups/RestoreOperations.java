@@ -47,6 +47,7 @@ public final class RestoreOperations {
                     begin(
                             new AdminRequest.RestoreTable(
                                     source.identity(), target, request.atMillis()),
+                            table.region(),
                             context);
                 });
     }
@@ -78,6 +79,7 @@ public final class RestoreOperations {
                         request.tableName(),
                         request.targetTableName(),
                         request.atMillis()),
+                context.region(),
                 context);
     }
 
@@ -94,13 +96,14 @@ public final class RestoreOperations {
                 });
     }
 
-    private static void begin(AdminRequest request, OperationContext context) {
+    private static void begin(AdminRequest request, String sourceRegion, OperationContext context) {
         ControlPlane.describe(
                 context,
                 request,
                 (table, contents) ->
                         context.answer(
                                 new RestoreTableResponse(
-                                        TableDescriptions.at(context).describe(table, contents))));
+                                        TableDescriptions.restoring(context, sourceRegion)
+                                                .describe(table, contents))));
     }
 }

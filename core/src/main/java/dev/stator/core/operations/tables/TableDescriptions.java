@@ -49,11 +49,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param region the region of the ARNs
  * @param nowMillis the time at which it is asked, for what depends on the day
+ * @param sourceRegion the region in the ARNs of a restore's source
  */
-public record TableDescriptions(String region, long nowMillis) {
+public record TableDescriptions(String region, long nowMillis, String sourceRegion) {
 
     public static TableDescriptions at(OperationContext context) {
-        return new TableDescriptions(context.region(), context.arrivedAtMillis());
+        return restoring(context, "");
+    }
+
+    /**
+     * @param sourceRegion as the request names it; empty for the caller's
+     */
+    public static TableDescriptions restoring(OperationContext context, String sourceRegion) {
+        return new TableDescriptions(
+                context.region(),
+                context.arrivedAtMillis(),
+                sourceRegion.isEmpty() ? context.region() : sourceRegion);
     }
 
     public TableDescription describe(TableDescriptor table, TableContents contents) {
@@ -120,7 +131,8 @@ public record TableDescriptions(String region, long nowMillis) {
         describeStream(table, description);
         Restore restore = settings.restore();
         if (restore != null && !restore.isImport()) {
-            String source = TableReference.arn(region, table.accountId(), restore.sourceName());
+            String source =
+                    TableReference.arn(sourceRegion, table.accountId(), restore.sourceName());
             description.restoreSummary(
                     new RestoreSummary(
                             restore.backupId().map(id -> source + "/backup/" + id),

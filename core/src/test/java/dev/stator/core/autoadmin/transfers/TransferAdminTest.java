@@ -33,6 +33,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how auto-admin admits exports and imports and drives their jobs, with a scripted worker.
@@ -295,9 +297,18 @@ class TransferAdminTest {
         return new AdminRequest.StartTransfer(source(), "local", Optional.of("token"), spec);
     }
 
-    @Test
-    void anIncrementFromTheSecondOfEnablingBeginsAfterThatMoment() {
-        long since = Objects.requireNonNull(source().settings().recovery()).sinceMillis();
+    @ParameterizedTest
+    @ValueSource(ints = {300, 999})
+    void anIncrementFromTheSecondOfEnablingBeginsAfterThatMoment(int millis) {
+        long since = 0;
+        for (int attempt = 0; attempt < 200 && since % 1_000 != millis; attempt++) {
+            world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0));
+            world.run(Math.floorMod(millis - attempt % 10 - world.wallMillis(), 1_000));
+            world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+            since = Objects.requireNonNull(source().settings().recovery()).sinceMillis();
+        }
+        assertThat(since % 1_000).isEqualTo(millis);
+        settle();
         world.run(910_000);
         var request = incrementFrom(since - since % 1_000);
         Transfer increment = only(world.ask(request));
