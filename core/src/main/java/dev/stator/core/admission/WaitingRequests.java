@@ -38,6 +38,7 @@ public final class WaitingRequests<T> {
         private final Lane lane;
         private final long arrivedAtNanos;
         private final long begunBefore;
+        private final long fullTicksBefore;
         private long begunAtNanos;
         private int load;
         private boolean isInWindow;
@@ -46,6 +47,7 @@ public final class WaitingRequests<T> {
             this.request = request;
             this.lane = lane;
             this.begunBefore = lane.begun;
+            this.fullTicksBefore = lane.fullTicks;
             this.arrivedAtNanos = nowNanos;
         }
 
@@ -74,6 +76,13 @@ public final class WaitingRequests<T> {
             begunAtNanos = nowNanos;
             load = lane.window.begin(nowNanos);
             lane.begun++;
+        }
+
+        /**
+         * Whether requests of its account and kind have waited for their window since it arrived.
+         */
+        public boolean hasMetBacklog() {
+            return lane.fullTicks > fullTicksBefore;
         }
 
         /** The thread took this time to begin the request. */
@@ -134,6 +143,7 @@ public final class WaitingRequests<T> {
 
         long gaveUpAtNanos;
         long begun;
+        long fullTicks;
 
         Lane(Account account, RequestKind kind) {
             this.account = account;
@@ -240,6 +250,7 @@ public final class WaitingRequests<T> {
     /** Refuses what has waited for too long. */
     public void onTick(long nowNanos) {
         for (Lane lane : List.copyOf(backlogged)) {
+            lane.fullTicks += lane.window.hasRoom() ? 0 : 1;
             lane.refuseOverdue(nowNanos);
             lane.window.onTick(nowNanos);
             lane.relist();

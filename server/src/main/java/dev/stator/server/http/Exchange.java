@@ -45,7 +45,10 @@ final class Exchange extends MeasuredRequest {
     private @Nullable String allowedOrigin;
     private boolean keepAlive;
     private boolean readiness;
-    private boolean isRefused;
+
+    /** Whether a failure comes from the account's own load, or from its short timeout. */
+    private boolean isOfAccount;
+
     private boolean isDiscarded;
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
@@ -113,7 +116,7 @@ final class Exchange extends MeasuredRequest {
             if (connection.hasInputEnded() && outcome != RequestOutcome.FAILED) {
                 measureLeft(operation, nanos);
             } else {
-                measure(operation, outcome, nanos, isRefused && !followsPause());
+                measure(operation, outcome, nanos, isOfAccount && !followsPause());
             }
         }
     }
@@ -126,7 +129,7 @@ final class Exchange extends MeasuredRequest {
             endTurn(RequestOutcome.SUCCESS, System.nanoTime()); // The cluster has done its work.
         }
         Overload cause = Overload.of(error).orElse(null);
-        isRefused = cause != null;
+        isOfAccount |= cause != null || (turn != null && turn.hasMetBacklog());
         if (cause != null && (cause != Overload.ROUTER || !connection.hasInputEnded())) {
             loop().meter().refused(cause);
         }
@@ -137,7 +140,7 @@ final class Exchange extends MeasuredRequest {
     private void measureLeft(Operation asked, long nanos) {
         boolean followsPause = followsPause();
         if (followsPause || nanos >= PATIENCE_NANOS_MIN) {
-            measure(asked, RequestOutcome.FAILED, nanos, !followsPause && !wasGivenUp(nanos));
+            measure(asked, RequestOutcome.FAILED, nanos, isOfAccount && !followsPause);
         }
     }
 
@@ -208,6 +211,8 @@ final class Exchange extends MeasuredRequest {
 
     /** The client has closed the connection, or its side of it. */
     void clientHungUp(long nowNanos) {
+        isOfAccount |=
+                !wasGivenUp(nowNanos - receivedAtNanos()) || (turn != null && turn.hasMetBacklog());
         if (turn != null && nowNanos - receivedAtNanos() >= PATIENCE_NANOS_MIN) {
             turn.giveUp(nowNanos);
         }

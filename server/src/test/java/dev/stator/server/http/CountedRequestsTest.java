@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -64,6 +65,32 @@ class CountedRequestsTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> watch.measures().total(Subject.Kind.TABLE).failed() == 5);
         assertThat(watch.measures().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failuresBesideTheOwnBacklogRaiseTheAlarmOfTheAccount(boolean hangsUp) throws IOException {
+        watch.alarms().start();
+        String body = "{\"TableName\":\"songs\"}";
+        int window = 8;
+        List<RawClient> clients = new ArrayList<>();
+        for (int i = 0; i <= window; i++) {
+            clients.add(new RawClient(server).send(RawClient.post("Scan", body.length()) + body));
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> held.size() > window);
+
+        if (!hangsUp) {
+            held.forEach(call -> call.fail(HttpResponses.INTERNAL_ERROR));
+        }
+        for (RawClient client : clients) {
+            client.read(hangsUp ? 0 : 1);
+            client.reset();
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> !watch.alarms().all().isEmpty());
+
+        assertThat(watch.alarms().all())
+                .extracting(Alarm::subject)
+                .containsExactly("account 123456789012, reads");
     }
 
     @Test
