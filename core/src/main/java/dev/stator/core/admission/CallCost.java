@@ -73,6 +73,12 @@ public final class CallCost {
         };
     }
 
+    /** Returns the cost of a call that was served. */
+    public static long of(PartitionRequest<?> request, PartitionResponse response) {
+        return (request instanceof PartitionRequest.Prepare ? WRITES_OF_A_PREPARE : 1)
+                * of(response);
+    }
+
     /** Returns the cost of writing an item of this size. */
     public static long ofWrite(long sizeBytes) {
         return WRITE_NANOS + WRITE_NANOS_PER_BYTE * sizeBytes;

@@ -10,13 +10,23 @@ import java.util.concurrent.TimeUnit;
  * <p>A request that is slow by nature takes as long among many as among few. One that waits in the
  * cluster does not. So a full window is doubled, and two answers are compared. If their times have
  * followed the number in flight, the window falls below both numbers; otherwise it grows on. An
- * answer that a later request has overtaken says nothing: its delay was its own.
+ * answer that a later request has overtaken says nothing: its delay was its own. While the
+ * processors are saturated, more requests could only wait, and nothing is tried.
  */
 final class RequestWindow {
     static final int MAX = 16_384;
 
     /** A shorter time is not worth a smaller window. */
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** Without an idle processor, the window is what is served in this time. */
+    private static final long SATURATED_NANOS = TimeUnit.MILLISECONDS.toNanos(75);
+
+    /** With longer answers, doubling takes longer than a burst may wait. */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+
+    /** If all windows double at this time, requests still meet their deadline. */
+    private static final long EXCUSED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_400);
 
     /** While nothing is answered, the window grows by its first size so often. */
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -27,13 +37,27 @@ final class RequestWindow {
     /** Numbers in flight that differ by less say nothing about a queue. */
     private static final double LOG_STEP_MIN = Math.log(1.4);
 
+    /** No answer shrinks a window below this cost: 100 small writes, or two full pages. */
+    private static final long LEAST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** What a request costs besides its calls. */
+    private static final long REQUEST_NANOS = 20_000;
+
     private static final int CEILING_TIMES = 3;
 
     private final int firstSize;
     private int size;
     private int inFlight;
+
+    /** The mean {@link CallCost} of the last requests; zero before the first. */
+    private long costNanos;
+
     private long filledAtNanos;
     private long ceilingNanos;
+
+    /** A time that a smaller window has not shortened. It lifts the ceiling until a queue shows. */
+    private long excusedNanos;
+
     private long heardAtNanos;
     private boolean hasServed;
 
@@ -73,10 +97,12 @@ final class RequestWindow {
             heardAtNanos = nowNanos;
         }
         if (hasRoom() && nowNanos - filledAtNanos > UNUSED_NANOS + 2 * lastTookNanos) {
-            resize(Math.max(firstSize, Math.min(size, 2 * inFlight)));
+            size = Math.max(firstSize, Math.min(size, 2 * inFlight));
             filledAtNanos = nowNanos;
             lastLoad = 0;
             lastTookNanos = 0;
+            ceilingNanos = 0;
+            excusedNanos = 0;
         }
         if (8 * inFlight <= 7 * size) {
             return 0;
@@ -91,8 +117,13 @@ final class RequestWindow {
         inFlight--;
     }
 
+    void noteCost(long ofCallsNanos) {
+        long nanos = REQUEST_NANOS + ofCallsNanos;
+        costNanos = costNanos == 0 ? nanos : (3 * costNanos + nanos) / 4;
+    }
+
     /** The cluster has served a request. */
-    void served(int load, long begunAtNanos, long nowNanos) {
+    void served(int load, long begunAtNanos, long nowNanos, boolean isSaturated) {
         heardAtNanos = nowNanos;
         if (!hasServed || begunAtNanos - servedBegunAtNanos > 0) {
             hasServed = true;
@@ -107,20 +138,38 @@ final class RequestWindow {
         if (lastLoad > 0 && !isStep && begunAtNanos - lastBegunAtNanos < lastTookNanos) {
             return;
         }
-        moveCeiling(load, tookNanos);
-        double delay = isStep ? Math.log((double) tookNanos / lastTookNanos) : 0;
-        if (tookNanos > ceilingNanos) {
-            resize(Math.min(size, load / 2));
-        } else if (tookNanos <= FAST_NANOS || Math.abs(delay) <= Math.abs(step) / 2) {
-            resize(Math.max(size, 2 * load));
-        } else if (step < 0 || delay > 0) {
-            resize(Math.min(load, lastLoad) * 3 / 4);
+        if (isSaturated) {
+            resize((int) Math.clamp(load * SATURATED_NANOS / tookNanos, load * 3 / 4, 2L * load));
         } else {
-            resize(Math.max(size, load));
+            probe(load, tookNanos, isStep ? step : 0);
         }
         lastLoad = load;
         lastBegunAtNanos = begunAtNanos;
         lastTookNanos = tookNanos;
+    }
+
+    /**
+     * @param step the logarithm of the load over the last one; zero if they are alike
+     */
+    private void probe(int load, long tookNanos, double step) {
+        double delay = step == 0 ? 0 : Math.log((double) tookNanos / lastTookNanos);
+        boolean showsQueue = Math.abs(delay) > Math.abs(step) / 2;
+        boolean isUnmoved = Math.abs(delay) < Math.abs(step) / 4;
+        moveCeiling(load, tookNanos);
+        if (isUnmoved && step < 0) {
+            excusedNanos = Math.min(EXCUSED_NANOS_MAX, tookNanos + tookNanos / 2);
+        } else if (showsQueue) {
+            excusedNanos = 0;
+        }
+        if (tookNanos > Math.max(ceilingNanos, excusedNanos)) {
+            resize(Math.min(size, load / 2));
+        } else if (tookNanos <= ceilingNanos / 2) {
+            resize(Math.max(size, (isUnmoved && tookNanos > SLOW_NANOS ? 3 : 2) * load));
+        } else if (!showsQueue) {
+            resize(Math.max(size, 2 * load));
+        } else {
+            resize(step < 0 || delay > 0 ? Math.min(load, lastLoad) * 3 / 4 : Math.max(size, load));
+        }
     }
 
     /**
@@ -131,7 +180,7 @@ final class RequestWindow {
     private void moveCeiling(int load, long tookNanos) {
         long fittingNanos = CEILING_TIMES * Math.max(FAST_NANOS, tookNanos);
         if (fittingNanos < ceilingNanos
-                || lastLoad == 0
+                || ceilingNanos == 0
                 || tookNanos > CEILING_TIMES * Math.max(ceilingNanos, lastTookNanos)) {
             ceilingNanos = fittingNanos;
         } else if (tookNanos > ceilingNanos && load <= leastSize()) {
@@ -139,8 +188,9 @@ final class RequestWindow {
         }
     }
 
+    /** Cheap requests are not the cause of a queue, however long they take beside others. */
     private int leastSize() {
-        return Math.max(1, firstSize / 2);
+        return costNanos == 0 ? firstSize : (int) Math.ceilDiv(LEAST_COST_NANOS, costNanos);
     }
 
     /** The cluster has failed a request, by its deadline or for lack of room. */
@@ -153,10 +203,10 @@ final class RequestWindow {
     /**
      * Lets time pass while requests wait. Those in flight may be stuck at a leader that is gone.
      */
-    void onTick(long nowNanos) {
+    void onTick(long nowNanos, boolean isSaturated) {
         if (!hasRoom() && nowNanos - heardAtNanos >= Math.max(SILENCE_NANOS, 2 * lastTookNanos)) {
             heardAtNanos = nowNanos;
-            resize(inFlight + firstSize);
+            size = Math.min(MAX, inFlight + (isSaturated ? 1 : firstSize));
         }
     }
 

@@ -41,6 +41,7 @@ public final class WaitingRequests<T> {
         private final long fullTicksBefore;
         private long begunAtNanos;
         private int load;
+        private long costNanos;
         private boolean isInWindow;
 
         private Turn(T request, Lane lane, long nowNanos) {
@@ -90,6 +91,11 @@ public final class WaitingRequests<T> {
             lane.account.flow.charge(Math.max(0, nanos));
         }
 
+        /** Adds the {@link CallCost} of a call that was served for the request. */
+        public void charge(long nanos) {
+            costNanos += nanos;
+        }
+
         /** The client has hung up. A request that still waits is refused. */
         public void giveUp(long nowNanos) {
             boolean waits = lane.waiting.contains(this);
@@ -112,7 +118,8 @@ public final class WaitingRequests<T> {
          */
         public void end(RequestOutcome outcome, long nowNanos) {
             if (isInWindow && outcome == RequestOutcome.SUCCESS) {
-                lane.window.served(load, begunAtNanos, nowNanos);
+                lane.window.noteCost(costNanos);
+                lane.window.served(load, begunAtNanos, nowNanos, isSaturated);
             } else if (isInWindow && outcome == RequestOutcome.FAILED) {
                 lane.window.failed(load, begunAtNanos);
             }
@@ -215,6 +222,7 @@ public final class WaitingRequests<T> {
     private final TrackedAccounts<Account> accounts =
             new TrackedAccounts<>(_ -> new Account(), Account::isIdle);
     private final Set<Lane> backlogged = new LinkedHashSet<>();
+    private boolean isSaturated;
     private boolean hasRefused;
     private long refusedAtNanos;
 
@@ -247,12 +255,17 @@ public final class WaitingRequests<T> {
         return turn;
     }
 
-    /** Refuses what has waited for too long. */
-    public void onTick(long nowNanos) {
+    /**
+     * Refuses what has waited for too long.
+     *
+     * @param saturated whether the router's process is short of processors
+     */
+    public void onTick(long nowNanos, boolean saturated) {
+        isSaturated = saturated;
         for (Lane lane : List.copyOf(backlogged)) {
             lane.fullTicks += lane.window.hasRoom() ? 0 : 1;
             lane.refuseOverdue(nowNanos);
-            lane.window.onTick(nowNanos);
+            lane.window.onTick(nowNanos, saturated);
             lane.relist();
         }
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.admission.CallCost;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message.PartitionCall;
@@ -154,7 +155,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private void call(NodeId target, PartitionRoute current) {
         if (client != null && !client.waits(core.nowNanos())) {
-            fail(Failures.noReplica(lastReason), true);
+            // A read that a node still works on keeps its request's place in the router's window.
+            if (lateCallIds == null) {
+                fail(Failures.noReplica(lastReason), true);
+            }
             return;
         }
         asked.add(target);
@@ -247,6 +251,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private void served(PartitionResponse.Served served, PartitionRoute current) {
         if (client != null) {
             client.retries().served(waits > 1 || lateCallIds != null);
+            client.charge(CallCost.of(request, served));
         }
         end();
         if (request.answerType().isInstance(served)) {

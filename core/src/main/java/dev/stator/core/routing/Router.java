@@ -84,6 +84,9 @@ public final class Router {
 
         /** The request waits for a partition to be served again, which is no sign of load. */
         default void awaitsLeader() {}
+
+        /** A node has served a call of this estimated cost for the request. */
+        default void charge(long costNanos) {}
     }
 
     private RouterPlace place;

@@ -27,6 +27,12 @@ record WaitingClient(
         return deadlineNanos - nowNanos > 0 && (requester == null || !requester.hasLeft());
     }
 
+    void charge(long costNanos) {
+        if (requester != null) {
+            requester.charge(costNanos);
+        }
+    }
+
     void awaitLeader() {
         if (requester != null) {
             requester.awaitsLeader();

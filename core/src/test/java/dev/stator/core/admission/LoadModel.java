@@ -22,6 +22,9 @@ final class LoadModel {
     private static final double PATIENT = 60;
     private static final int STEPS = 3;
 
+    /** The processor takes so many times the estimated cost. */
+    private static final int SLOWDOWN = 5;
+
     enum End {
         SERVED,
         REFUSED,
@@ -38,11 +41,17 @@ final class LoadModel {
                     Comparator.comparingDouble(Event::at).thenComparingLong(Event::order));
     private final List<WaitingRequests<Request>> routers = new ArrayList<>();
     private final SplittableRandom random;
+    private final boolean seesProcessor;
     private double now;
+    private double utilization;
     private double freeAt;
     private long order;
 
-    LoadModel(int routerCount, long seed) {
+    /**
+     * @param seesProcessor false for routers on machines of their own
+     */
+    LoadModel(int routerCount, boolean seesProcessor, long seed) {
+        this.seesProcessor = seesProcessor;
         random = new SplittableRandom(seed);
         for (int i = 0; i < routerCount; i++) {
             routers.add(new WaitingRequests<>(request -> request.tell(End.REFUSED)));
@@ -167,6 +176,7 @@ final class LoadModel {
         void begin(WaitingRequests<Request>.Turn turn) {
             Invariants.check(!isTold, "a request is begun that was refused or given up");
             turn.took(1_000);
+            turn.charge((long) (clients.work * 1e9 / SLOWDOWN));
             at(
                     now + DEADLINE,
                     () -> {
@@ -219,7 +229,8 @@ final class LoadModel {
     }
 
     private void tick() {
-        routers.forEach(router -> router.onTick(nanos()));
+        utilization += ((freeAt > now ? 1 : 0) - utilization) / 2;
+        routers.forEach(router -> router.onTick(nanos(), seesProcessor && utilization > 0.9));
         if (!events.isEmpty()) {
             at(now + WaitingRequests.TICK_MILLIS / 1e3, this::tick);
         }

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The promises about overload, in a {@link LoadModel}. */
+/**
+ * The promises about overload, in a {@link LoadModel}. With even seeds, routers see the load of the
+ * processor.
+ */
 @ParameterizedClass(name = "{0} routers, seed {1}")
 @MethodSource("clusters")
 class OverloadModelTest {
@@ -28,7 +31,7 @@ class OverloadModelTest {
     private final int routers;
 
     OverloadModelTest(int routers, int seed) {
-        model = new LoadModel(routers, seed);
+        model = new LoadModel(routers, seed % 2 == 0, seed);
         this.routers = routers;
     }
 
@@ -44,7 +47,7 @@ class OverloadModelTest {
     void threeTimesTheLoadIsShedFromItsOnset(double nature) {
         model.clients(WORK).slowBy(nature).looping(24, 0, 10);
         Clients flood = model.clients(WORK).slowBy(nature).atRate(600, 10, 70);
-        Clients small = model.clients(0.0002).ofAccount(2).atRate(10, 10, 90);
+        Clients small = model.clients(0.0002).ofAccount(2).atRate(30, 10, 90);
         List<Boolean> overloaded = new ArrayList<>();
         Stream.of(9, 60, 85)
                 .forEach(time -> model.at(time, () -> overloaded.add(model.isOverloaded())));
@@ -123,7 +126,7 @@ class OverloadModelTest {
         Clients patient = model.clients(WORK).atRate(10, 0, 30);
         model.run();
 
-        assertThat(storm.count(End.SERVED, 5, 30)).isGreaterThan(25 * 130);
+        assertThat(storm.count(End.SERVED, 5, 30)).isGreaterThan(25 * 200 / 3);
         assertThat(patient.ends()).containsOnly(End.SERVED);
     }
 
@@ -142,5 +145,31 @@ class OverloadModelTest {
         model.run();
         assertThat(sound.ends()).containsOnly(End.SERVED);
         assertThat(sound.medianSeconds()).isLessThan(0.05);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {1.5, 2.5, 5})
+    void disksThatGetSlowerStepByStepHaveNothingRefused(double factor) {
+        Clients steady = model.clients(0.001).atRate(40, 0, 70);
+        int second = 0;
+        for (double nature = 0.05; nature < 2.1; nature *= factor) {
+            double present = nature;
+            second += 4;
+            model.at(second, () -> steady.slowBy(present));
+        }
+        model.run();
+        assertThat(steady.ends()).containsOnly(End.SERVED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2})
+    void cheapRequestsAreNotRefusedBesideALoaderThatTakesTheProcessor(long account) {
+        model.clients(0.15)
+                .ofAccount(account)
+                .sending(Operation.BATCH_WRITE_ITEM, 5 << 20)
+                .looping(6, 0, 40);
+        Clients cheap = model.clients(0.0002).atRate(200, 5, 40);
+        model.run();
+        assertThat(cheap.ends()).containsOnly(End.SERVED);
     }
 }

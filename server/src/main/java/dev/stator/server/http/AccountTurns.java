@@ -128,7 +128,8 @@ final class AccountTurns {
     private void tick() {
         isTickDue = false;
         planTick();
-        waiting.onTick(System.nanoTime());
+        long now = System.nanoTime();
+        waiting.onTick(now, ProcessorLoad.OF_PROCESS.isSaturated(now));
         wake();
     }
 }

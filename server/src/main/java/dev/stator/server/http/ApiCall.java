@@ -72,6 +72,11 @@ public final class ApiCall implements Router.Requester {
     }
 
     @Override
+    public void charge(long costNanos) {
+        exchange.charge(costNanos);
+    }
+
+    @Override
     public void awaitsLeader() {
         exchange.leaveWindow();
     }

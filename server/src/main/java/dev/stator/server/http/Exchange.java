@@ -190,6 +190,12 @@ final class Exchange extends MeasuredRequest {
         turn = own;
     }
 
+    void charge(long costNanos) {
+        if (turn != null) {
+            turn.charge(costNanos);
+        }
+    }
+
     void leaveWindow() {
         if (turn != null) {
             endTurn(RequestOutcome.REFUSED, System.nanoTime());
@@ -198,12 +204,7 @@ final class Exchange extends MeasuredRequest {
 
     private void endTurn(RequestOutcome outcome, long nowNanos) {
         if (turn != null) {
-            // What fails because its client has left says nothing about the load.
-            turn.end(
-                    outcome == RequestOutcome.FAILED && connection.hasInputEnded()
-                            ? RequestOutcome.REFUSED
-                            : outcome,
-                    nowNanos);
+            turn.end(outcome, nowNanos);
             turn = null;
             loop().turns().wake();
         }
