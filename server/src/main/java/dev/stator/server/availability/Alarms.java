@@ -39,6 +39,8 @@ public final class Alarms {
     private final Deque<Sample> held = new ArrayDeque<>();
     private long unheardBefore = Long.MAX_VALUE;
     private long failoverSecond;
+    private String ownSilence = "";
+    private long returnSecond;
     private volatile List<Alarm> all = List.of();
 
     Alarms(Measures measures) {
@@ -82,14 +84,14 @@ public final class Alarms {
                 LOG.error("a source of alarms failed", bug);
             }
         }
-        if (count(conditions, AlarmKind.NO_QUORUM) > 0) {
+        if (count(conditions, AlarmKind.NO_QUORUM) > 0
+                || all.stream()
+                        .anyMatch(each ->
+                                each.fires() && each.name().equals(AlarmKind.NO_QUORUM.title()))) {
             conditions.removeIf(each ->
                     each.kind() == AlarmKind.NO_LEADER || each.kind() == AlarmKind.CANARY_FAILS);
         }
-        conditions.addAll(
-                burning(
-                        count(conditions, AlarmKind.NODE_UNHEARD),
-                        TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
+        conditions.addAll(burning(conditions, TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
         if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
             List<Alarm> announced = book.update(conditions, nowMillis);
             all = book.all();
@@ -101,15 +103,25 @@ public final class Alarms {
         return conditions.stream().filter(each -> each.kind() == kind).count();
     }
 
-    /** Leaves out the seconds around the loss of a node, which has an alarm of its own. */
-    private List<Condition> burning(long unheard, long second) {
+    /**
+     * Leaves out the seconds around the loss of a node or the return of this one: both have alarms.
+     */
+    private List<Condition> burning(List<Condition> conditions, long second) {
+        for (Condition each : conditions) {
+            if (each.kind() == AlarmKind.NODE_WAS_SILENT && !each.message().equals(ownSilence)) {
+                ownSilence = each.message();
+                returnSecond = second;
+            }
+        }
+        long unheard = count(conditions, AlarmKind.NODE_UNHEARD);
         if (unheard > unheardBefore
                 && Math.abs(second - failoverSecond) > FAILOVERS_APART_SECONDS) {
             failoverSecond = second;
         }
         unheardBefore = unheard;
         held.add(measures.takeForAlarms());
-        if (Math.abs(second - failoverSecond) <= FAILOVER_SECONDS) {
+        if (Math.abs(second - failoverSecond) <= FAILOVER_SECONDS
+                || Math.abs(second - returnSecond) <= FAILOVER_SECONDS) {
             held.clear();
         } else if (held.size() > HELD_LOOKS) {
             for (var ofKind : held.remove().kinds().values()) {

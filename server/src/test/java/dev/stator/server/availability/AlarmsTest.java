@@ -47,6 +47,32 @@ class AlarmsTest {
     }
 
     @Test
+    void whatHasWaitedForAFrozenNodeIsOneWarning() {
+        pass(10, 0);
+        pass(2, 100);
+        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", "frozen"));
+        pass(2, 100);
+        pass(20, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeWasSilent");
+
+        pass(5, 30);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    @Test
+    void canariesHaveTimeToPassAfterALostQuorum() {
+        conditions.add(new Condition(AlarmKind.NO_QUORUM, "", ""));
+        conditions.add(new Condition(AlarmKind.CANARY_FAILS, "a", ""));
+        pass(100, 0);
+        conditions.removeFirst();
+        pass(8, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NoQuorum");
+
+        pass(8, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("CanaryFails");
+    }
+
+    @Test
     void aLostQuorumStandsForItsLostLeaders() {
         conditions.add(new Condition(AlarmKind.NO_QUORUM, "", ""));
         conditions.add(new Condition(AlarmKind.NO_LEADER, "", ""));
