@@ -48,7 +48,7 @@ public final class WaitingRequests<T> {
             this.request = request;
             this.lane = lane;
             this.begunBefore = lane.begun;
-            this.fullTicksBefore = lane.fullTicks;
+            this.fullTicksBefore = lane.account.fullTicks;
             this.arrivedAtNanos = nowNanos;
         }
 
@@ -79,11 +79,9 @@ public final class WaitingRequests<T> {
             lane.begun++;
         }
 
-        /**
-         * Whether requests of its account and kind have waited for their window since it arrived.
-         */
+        /** Whether requests of its account have waited for a window since it arrived. */
         public boolean hasMetBacklog() {
-            return lane.fullTicks > fullTicksBefore;
+            return lane.account.fullTicks > fullTicksBefore;
         }
 
         /** The thread took this time to begin the request. */
@@ -150,7 +148,6 @@ public final class WaitingRequests<T> {
 
         long gaveUpAtNanos;
         long begun;
-        long fullTicks;
 
         Lane(Account account, RequestKind kind) {
             this.account = account;
@@ -211,6 +208,8 @@ public final class WaitingRequests<T> {
         /** The lanes that can begin a request, in the order of their turns. */
         final SequencedSet<Lane> ready = new LinkedHashSet<>();
 
+        long fullTicks;
+
         boolean isIdle() {
             return lanes.values().stream()
                     .allMatch(lane -> lane.waiting.isEmpty() && lane.window.inFlight() == 0);
@@ -263,7 +262,7 @@ public final class WaitingRequests<T> {
     public void onTick(long nowNanos, boolean saturated) {
         isSaturated = saturated;
         for (Lane lane : List.copyOf(backlogged)) {
-            lane.fullTicks += lane.window.hasRoom() ? 0 : 1;
+            lane.account.fullTicks += lane.window.hasRoom() ? 0 : 1;
             lane.refuseOverdue(nowNanos);
             lane.window.onTick(nowNanos, saturated);
             lane.relist();
