@@ -122,7 +122,16 @@ final class RequestWindow {
         costNanos = costNanos == 0 ? nanos : (3 * costNanos + nanos) / 4;
     }
 
-    /** The cluster has served a request. */
+    /** Returns the part of a processor that its requests take, by their estimated cost. */
+    double usage(long tookNanos) {
+        return (double) inFlight * costNanos / Math.max(1, tookNanos);
+    }
+
+    /**
+     * The cluster has served a request.
+     *
+     * @param isSaturated whether the processors are saturated, and these requests have a part in it
+     */
     void served(int load, long begunAtNanos, long nowNanos, boolean isSaturated) {
         heardAtNanos = nowNanos;
         if (!hasServed || begunAtNanos - servedBegunAtNanos > 0) {

@@ -29,6 +29,9 @@ public final class WaitingRequests<T> {
     /** A request may wait so long in a queue that grows, and twice as long at most. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    /** Queues whose requests together take this part of a processor are not what saturates it. */
+    private static final double LIGHT_USAGE = 0.03;
+
     /** For how long a refusal, or a client that has given up, is remembered. */
     private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -117,7 +120,13 @@ public final class WaitingRequests<T> {
         public void end(RequestOutcome outcome, long nowNanos) {
             if (isInWindow && outcome == RequestOutcome.SUCCESS) {
                 lane.window.noteCost(costNanos);
-                lane.window.served(load, begunAtNanos, nowNanos, isSaturated);
+                lane.window.served(
+                        load,
+                        begunAtNanos,
+                        nowNanos,
+                        isSaturated
+                                && lane.window.usage(nowNanos - begunAtNanos)
+                                        > LIGHT_USAGE / Math.max(2, backlogged.size()));
             } else if (isInWindow && outcome == RequestOutcome.FAILED) {
                 lane.window.failed(load, begunAtNanos);
             }

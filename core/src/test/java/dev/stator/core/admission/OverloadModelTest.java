@@ -169,7 +169,13 @@ class OverloadModelTest {
                 .sending(Operation.BATCH_WRITE_ITEM, 5 << 20)
                 .looping(6, 0, 40);
         Clients cheap = model.clients(0.0002).atRate(200, 5, 40);
+        Clients slow =
+                model.clients(0.001)
+                        .sending(Operation.TRANSACT_WRITE_ITEMS, 500)
+                        .slowBy(1.5)
+                        .atRate(30, 5, 40);
         model.run();
         assertThat(cheap.ends()).containsOnly(End.SERVED);
+        assertThat(slow.ends()).containsOnly(End.SERVED);
     }
 }
