@@ -12,8 +12,10 @@ import java.nio.file.AccessDeniedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * An epoch's store, in which an object counts as damaged once a read of it has failed for five
@@ -76,11 +78,24 @@ public final class UnreadableObjects implements ObjectStore {
                 failures.putLast(
                         new Place(place.name(), WHOLE),
                         new Failure(STRIKES_MAX, clockMicros.getAsLong()));
-                throw new DamagedObjectException(
-                        place.name(), "it has been unreadable for minutes: " + e.getMessage());
+                throw damage(place.name(), e);
             }
             throw e;
         }
+    }
+
+    /** Returns what the failed read of an object becomes once that counts as damaged. */
+    public static DamagedObjectException damage(String name, IOException failure) {
+        return new DamagedObjectException(
+                name, "it has been unreadable for minutes: " + failure.getMessage());
+    }
+
+    /** Returns the objects that count as damaged. */
+    public Set<String> names() {
+        return failures.entrySet().stream()
+                .filter(each -> each.getValue().strikes() >= STRIKES_MAX)
+                .map(each -> each.getKey().name())
+                .collect(Collectors.toSet());
     }
 
     private boolean isOwn(String name) {

@@ -81,6 +81,7 @@ final class EpochChecker implements AutoCloseable {
     private Consumer<String> onSound = sound::add;
     private volatile Wanted wanted;
     private volatile EpochCheck result = EpochCheck.NONE;
+    private volatile Set<String> unreadable = Set.of();
     private Wanted begun;
     private Optional<Located> located = Optional.empty();
     private long demandRead;
@@ -119,6 +120,14 @@ final class EpochChecker implements AutoCloseable {
 
     EpochCheck result() {
         return result;
+    }
+
+    /**
+     * Returns whether the last whole check has counted the object as damaged for its failed reads.
+     */
+    boolean isUnreadable(OldEpoch old, String name) {
+        return unreadable.contains(name)
+                && result.found().filter(found -> found.where().equals(old)).isPresent();
     }
 
     boolean isReading() {
@@ -339,6 +348,9 @@ final class EpochChecker implements AutoCloseable {
     }
 
     private void end(Contents contents, boolean isWhole) throws IOException {
+        if (watched != null && watched.store() instanceof UnreadableObjects objects) {
+            unreadable = objects.names();
+        }
         result = new EpochCheck(Optional.of(contents), "", begun.demand());
         isSound = isWhole;
         failures = 0;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Checks the epochs that backups and windows need beside the present one. It reads the parts of one
@@ -61,6 +62,14 @@ public final class EpochChecks implements AutoCloseable {
                                 .filter(found -> found.where().equals(old) && found.isChecked())
                                 .isPresent())
                 .findFirst();
+    }
+
+    /** Returns the place of an epoch as its readers see it: see {@link CheckedStore}. */
+    Place placeOf(OldEpoch old) throws IOException {
+        Place place = setup.places().open(old.place());
+        Predicate<String> isUnreadable =
+                name -> checkers.values().stream().anyMatch(each -> each.isUnreadable(old, name));
+        return new Place(place.name(), new CheckedStore(place.store(), isUnreadable), place.seal());
     }
 
     /** Does a bounded piece of work, and returns the milliseconds until the next step. */

@@ -175,7 +175,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private Open open(OldEpoch old) throws IOException {
         Open open = find(old);
         if (open == null) {
-            open = add(old, new Open(setup.open(places.open(old.place()), old)));
+            open = add(old, new Open(setup.open(checks.placeOf(old), old)));
             wake.run();
         }
         return open;

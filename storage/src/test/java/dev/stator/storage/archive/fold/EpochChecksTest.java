@@ -145,6 +145,27 @@ class EpochChecksTest {
     }
 
     @Test
+    void aJobDoesWithoutAnUnreadablePartThatItsMomentDoesNotNeed() throws IOException {
+        List<String> needed = store.names(archive.epoch().layersPrefix());
+        songs.fill(2, 3, 10);
+        store.isUnreadable = name -> name.contains("/layers/") && !needed.contains(name);
+        for (int minute = 0; minute < 30; minute++) {
+            checkAfter(MINUTE);
+        }
+        assertThat(foundAfter(0).pins()).containsEntry(pin, "");
+        TableMoment moment = TableMoment.of(foundAfter(0).where(), pin.table(), pin.micros());
+        ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
+        KeyRange later = new KeyRange(OneGroup.key(2), null);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> source.open(moment, later).next())
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(ItemSource.ItemsLostException.class);
+            checkAfter(0);
+        }
+        assertThat(source.open(moment, later).next()).isNull();
+    }
+
+    @Test
     void aPartThatIsPutBackCountsAgainAlsoForAJobThatHasMissedIt() throws IOException {
         TableMoment moment = TableMoment.of(foundAfter(0).where(), pin.table(), pin.micros());
         ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
