@@ -169,7 +169,9 @@ public final class SimulationRun {
         return ThrottledHistory.isThrottled(seed)
                         && options.bug() == PlantedBug.NONE
                         && large.isEmpty()
-                ? Optional.of(new ThrottledHistory(cluster, checkers.throttling()))
+                ? Optional.of(
+                        new ThrottledHistory(
+                                cluster, checkers.throttling(), swarm.widePartitions()))
                 : Optional.empty();
     }
 

@@ -8,6 +8,7 @@ import dev.stator.core.wire.ThrottlingChange.Parameter;
 import dev.stator.core.wire.ThrottlingChange.Value;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.ThrottlingChecker;
@@ -53,16 +54,22 @@ final class ThrottledHistory {
     private int phase;
 
     /** Must be created before any node starts. */
-    ThrottledHistory(SimulatedCluster cluster, ThrottlingChecker checker) {
+    ThrottledHistory(SimulatedCluster cluster, ThrottlingChecker checker, int widePartitions) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.checker = checker;
         this.random = simulation.split();
         checker.turnOn();
+        // With throttling on, CreateTable refuses a table above the quota.
+        boolean fitsQuota =
+                (long) widePartitions * InitialPartitions.READ_UNITS_EACH
+                        <= ThrottlingSetting.DEFAULT.quotas().table().readUnits();
         // A node uses this after each start, until auto-admin has told it the stored setting.
         cluster.throttle(
                 Throttling.of(
-                        random.nextBoolean() ? ThrottlingMode.PROVISIONED : ThrottlingMode.OFF,
+                        random.nextBoolean() && fitsQuota
+                                ? ThrottlingMode.PROVISIONED
+                                : ThrottlingMode.OFF,
                         ThrottlingSetting.DEFAULT.withPartitionCaps(
                                 new ProvisionedThroughput(anyUnits(), anyUnits()))));
     }
