@@ -75,6 +75,13 @@ class RecoveryHistoryTest {
     }
 
     @Test
+    void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
+        assertThat(run(3_000_226, RunOptions.DEFAULT.withStrikes(2)).violations())
+                .as("./stator-simulator --seed 3000226")
+                .isEmpty();
+    }
+
+    @Test
     void oneSeedIsOneHistory() {
         long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
         RunOptions options = RunOptions.DEFAULT.withStrikes(1);

@@ -8,6 +8,7 @@ import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EarlierEpoch.Damage;
 import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
 import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveReport;
@@ -287,6 +288,7 @@ final class OtherEpochs {
                         ? forkMillis(found)
                         : TimeUnit.MICROSECONDS.toMillis(
                                 found.windows().values().stream()
+                                        .filter(window -> !hasEndedAhead(window, found))
                                         .mapToLong(Window::latestMicros)
                                         .max()
                                         .orElse(0));
@@ -295,6 +297,16 @@ final class OtherEpochs {
                 known.manifest(),
                 Math.max(known.untilMillis(), endMillis),
                 known.retentionMillis());
+    }
+
+    /**
+     * A table that was deleted while the clocks were ahead keeps that date after their correction.
+     */
+    private boolean hasEndedAhead(Window window, Found found) {
+        long publishedMicros = TimeUnit.MILLISECONDS.toMicros(found.manifest().publishedMillis());
+        return window.latestMicros() - publishedMicros > Dating.SHORT_JUMP_MICROS
+                && !window.table().equals(TableId.NONE)
+                && context.tables().find(window.table()).isEmpty();
     }
 
     /**
