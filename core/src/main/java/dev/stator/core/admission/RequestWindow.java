@@ -40,6 +40,9 @@ final class RequestWindow {
     /** No answer shrinks a window below this cost: 100 small writes, or two full pages. */
     private static final long LEAST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A slow answer allows that cost for each of its seconds, up to so many. */
+    private static final int LEAST_SECONDS_MAX = 3;
+
     /** What a request costs besides its calls. */
     private static final long REQUEST_NANOS = 20_000;
 
@@ -155,6 +158,7 @@ final class RequestWindow {
         lastLoad = load;
         lastBegunAtNanos = begunAtNanos;
         lastTookNanos = tookNanos;
+        resize(size);
     }
 
     /**
@@ -199,7 +203,8 @@ final class RequestWindow {
 
     /** Cheap requests are not the cause of a queue, however long they take beside others. */
     private int leastSize() {
-        return costNanos == 0 ? firstSize : (int) Math.ceilDiv(LEAST_COST_NANOS, costNanos);
+        double seconds = Math.clamp(lastTookNanos / 1e9, 1, LEAST_SECONDS_MAX);
+        return costNanos == 0 ? firstSize : (int) Math.ceil(seconds * LEAST_COST_NANOS / costNanos);
     }
 
     /** The cluster has failed a request, by its deadline or for lack of room. */

@@ -178,4 +178,13 @@ class OverloadModelTest {
         assertThat(cheap.ends()).containsOnly(End.SERVED);
         assertThat(slow.ends()).containsOnly(End.SERVED);
     }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.3, 0.5, 1})
+    void aFixedNumberOfClientsIsNotRefusedWhenItsRequestsComeToTakeThreeSeconds(double before) {
+        Clients clients = model.clients(0.001).slowBy(before).looping(100, 0, 60);
+        model.at(10, () -> clients.slowBy(2.9));
+        model.run();
+        assertThat(clients.ends()).containsOnly(End.SERVED);
+    }
 }
