@@ -13,6 +13,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.ObjectStoreFaults;
 import dev.stator.simulator.fault.Swarm;
@@ -42,6 +43,9 @@ final class ArchivedHistory {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_EVERY_NANOS = SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
+
+    /** An archive that began by a clock that was ahead waits so long for that clock to return. */
+    private static final long CLOCK_RETURN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** The faults set wall clocks off by less than this. */
     private static final long SKEW_NANOS = 5_100 * SECOND / 1_000;
@@ -199,9 +203,23 @@ final class ArchivedHistory {
             return;
         }
         simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
+        if (client.unfinished().isPresent() && hasBegunAhead()) {
+            simulation.runUntil(() -> client.unfinished().isEmpty(), CLOCK_RETURN_NANOS);
+        }
         if (!simulation.stopped()) {
             client.unfinished().ifPresent(what -> violation(what + "; " + checker.status()));
         }
+    }
+
+    /** No later jump advances the time of retention. */
+    private boolean hasBegunAhead() {
+        long limitMicros =
+                TimeUnit.MILLISECONDS.toMicros(WallClock.trueMillis(simulation))
+                        + TimeUnit.NANOSECONDS.toMicros(SKEW_NANOS);
+        return wasAClockWrong()
+                && checker.status()
+                        .filter(status -> status.moments().retentionMicros() > limitMicros)
+                        .isPresent();
     }
 
     /** A node that is lost before its upgrade keeps the cluster at a level without an archive. */
