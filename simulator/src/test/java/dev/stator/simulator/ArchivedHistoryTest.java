@@ -60,4 +60,13 @@ class ArchivedHistoryTest {
         assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();
         assertThat(caught.orElseThrow().violations().getFirst().checker()).isEqualTo(checker);
     }
+
+    /** A clock goes back before the upgrade, while a transaction is prepared and a base begins. */
+    @Test
+    void noMomentIsOfferedWhoseRefusalAnOldManifestCannotKeep() {
+        Verdict verdict =
+                new SimulationRun(2_000_054, RunOptions.DEFAULT, new Trace(0, _ -> {})).run();
+
+        assertThat(verdict.violations()).as("./stator-simulator --seed 2000054").isEmpty();
+    }
 }

@@ -109,7 +109,10 @@ final class WrongClocks {
             long settled = Math.min(end - 1, reached);
             // No leader has promised that time, so it stays refused wherever the gap ends.
             refuse(table, chain, lsn, new Gap(gap.fromMicros(), settled + 1));
-            chain.add(new Chain.Mark(lsn, settled));
+            // A manifest of version 1 would keep the mark without its refusal.
+            if (draft.level() >= FeatureLevel.DATINGS) {
+                chain.add(new Chain.Mark(lsn, settled));
+            }
         }
     }
 
