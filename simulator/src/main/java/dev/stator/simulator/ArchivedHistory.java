@@ -58,6 +58,9 @@ final class ArchivedHistory {
 
     private static final long SMALL_SPOOL_BYTES = 200_000;
 
+    /** The smallest spool that a server takes. Unlike the one above, it holds a large item. */
+    private static final long LEAST_SETTING_BYTES = 1 << 20;
+
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final Checkers checkers;
@@ -87,6 +90,7 @@ final class ArchivedHistory {
         hasFaults = !swarm.lots().isEmpty();
         boolean isSkewed = swarm.brings(Fault.CLOCK) || swarm.brings(Fault.DRIFT);
         boolean isSmall = hasFaults && random.nextInt(6) == 0;
+        long smallBytes = swarm.bulk() ? LEAST_SETTING_BYTES : SMALL_SPOOL_BYTES;
         archive =
                 new SimulatedArchive(
                         new SimulatedObjectStore(simulation),
@@ -95,7 +99,7 @@ final class ArchivedHistory {
                         random.nextBoolean(),
                         500 + random.nextLong(2_500),
                         isSkewed ? SKEWED_SETTLE_LAG_MILLIS : random.nextInt(3) * 500L,
-                        isSmall ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4,
+                        isSmall ? smallBytes : Long.MAX_VALUE / 4,
                         SimulatedArchive.Keeping.USUAL);
         mayLoseEntries = isSmall || swarm.brings(Fault.DAMAGE) || swarm.brings(Fault.DISK);
         cluster.addArchive(archive);
