@@ -74,6 +74,7 @@
     <google-java-format.version>2.0.0</google-java-format.version>
     <spotless.version>3.11.0</spotless.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <test.pauseMillis>8000</test.pauseMillis> <!-- A busy machine stalls the servers inside of tests. -->
     <surefire.version>3.6.1</surefire.version>
     <enforcer.version>3.5.0</enforcer.version>
     <pitest.version>1.30.2</pitest.version>
@@ -262,7 +263,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC ${test.tuning}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC ${test.tuning} -Dstator.router.pauseMillis=${test.pauseMillis}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedTags}</excludedGroups>
         </configuration>

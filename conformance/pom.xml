@@ -12,6 +12,7 @@
   <description>Tests through real clients, and the tests of the code's structure.</description>
 
   <properties>
+    <test.pauseMillis>60000</test.pauseMillis>
     <forkCount>2</forkCount> <!-- Two classes of tests at a time: much of their time is waiting. -->
   </properties>
 

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
  * hands it connections. The pause lasts until then.
  */
 final class LoopPauses {
-    static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long PAUSE_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(
+                    Math.max(1_000, Long.getLong("stator.router.pauseMillis", 2_000)));
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int LOOKS = 20;

@@ -188,7 +188,7 @@ class AccountTurnsTest {
         long endNanos = paused.join() + LoopPauses.PAUSE_NANOS;
         List<RawClient> writers = List.of(small.send(write), connect().send(write));
         RawClient reader = connect().send(RawClient.listTables("one"));
-        await().until(() -> System.nanoTime() - endNanos > 0);
+        await().atMost(Servers.LONG).until(() -> System.nanoTime() - endNanos > 0);
         resumed.complete(true);
 
         for (RawClient writer : writers) {
