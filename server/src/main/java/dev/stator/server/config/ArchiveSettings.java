@@ -74,15 +74,11 @@ public record ArchiveSettings(
     }
 
     public static URI endpoint(String text) {
-        if (text.contains("@")) {
-            throw new ConfigException(
-                    "the endpoint must hold no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-        }
         try {
             URI uri = new URI(text);
             boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-
             if (isHttp
+                    && uri.getUserInfo() == null
                     && uri.getHost() != null
                     && uri.getPort() <= Endpoint.PORT_MAX
                     && uri.getQuery() == null) {
@@ -90,6 +86,10 @@ public record ArchiveSettings(
             }
         } catch (URISyntaxException _) {
             // The refusal below names the form.
+        }
+        if (text.contains("@")) {
+            throw new ConfigException(
+                    "the endpoint must hold no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }
         throw new ConfigException(
                 ConfigException.quotedUrl(text)

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,13 +21,13 @@ final class ConfigSection {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
     /**
-     * A random secret may have any of these signs, so a name needs capitals, an underscore, or
-     * brackets at both ends.
+     * A random secret may have any of these signs, so a name needs capitals, or brackets at both
+     * ends.
      */
     private static final Pattern UNEXPANDED =
             Pattern.compile(
                     TypedText.PLACEHOLDER
-                            + "|.*\\$\\{([A-Z_][A-Z0-9_]+|[a-z]+_\\w+)([:?-].*)?}.*|\\$[a-z]+_[a-z_]+"
+                            + "|.*\\$\\{([A-Z_][A-Z0-9_]+|[a-z]+_\\w+)([:?-].*)?}.*"
                             + "|#\\{[\\w.]+}#?|\\(\\([\\w./-]+\\)\\)|%env\\(.+\\)%|<path:.+>");
 
     private final YamlNode.Mapping mapping;
@@ -57,11 +58,18 @@ final class ConfigSection {
         if (text.equals("~")) {
             throw new ConfigException("has no value");
         }
-        if (UNEXPANDED.matcher(text.strip()).matches() && !VARIABLE.matcher(text).matches()) {
+        if (isPlaceholder(text.strip(), System.getenv().keySet())
+                && !VARIABLE.matcher(text).matches()) {
             throw new ConfigException(
                     "has a placeholder that is not expanded; only a whole value ${NAME} is replaced from the environment");
         }
         return fromEnvironment(text);
+    }
+
+    /** A text like {@code $uper_secret} is one only where such a variable is set. */
+    static boolean isPlaceholder(String text, Set<String> variables) {
+        return UNEXPANDED.matcher(text).matches()
+                || (text.startsWith("$") && variables.contains(text.substring(1)));
     }
 
     static String fromEnvironment(String text) {

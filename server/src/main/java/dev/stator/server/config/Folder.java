@@ -23,11 +23,13 @@ public enum Folder {
             Pattern.compile(
                     "(?i)on|off|yes|no|true|false|none|null|nil|undefined|(en|dis)abled?|-");
 
-    /** A first part with a colon, a share of Windows, a scheme without its colon, or a host. */
-    private static final Pattern ADDRESS =
+    /** A first part with a colon, a share of Windows, or a scheme without its colon. */
+    private static final Pattern ADDRESS = Pattern.compile("(?i)([^/]*:|\\\\\\\\|(s3|https?)//).*");
+
+    /** A data directory may be named after its host, and any directory after a domain. */
+    private static final Pattern HOST =
             Pattern.compile(
-                    "(?i)([^/]*:|\\\\\\\\|(s3|https?)//).*"
-                            + "|(localhost|\\d+(\\.\\d+){3}|[\\w.-]+\\.(com|net|org|io|internal|svc|cluster\\.local))(/.*)?");
+                    "(?i)(localhost|\\d+(\\.\\d+){3}|[\\w.-]+\\.([\\w-]+\\.(com|net|org|io)|internal|svc|cluster\\.local))(/.*)?");
 
     /** The colons of a time, as in {@code run-$(date -Is)}, make no address. */
     private static final String TIME =
@@ -92,7 +94,7 @@ public enum Folder {
         return names != null && names.length > 0;
     }
 
-    private static String doubt(String text) {
+    private String doubt(String text) {
         if (TypedText.isUnexpanded(text)) {
             return "has a placeholder or ~; only a whole value ${NAME} of the file is expanded";
         }
@@ -105,7 +107,10 @@ public enum Folder {
         boolean isOfWindows = File.separatorChar == '\\' && Path.of(text).isAbsolute();
         boolean isShare =
                 text.startsWith("//") && !Files.exists(Path.of("/", text.split("/+", -1)[1]));
-        return !isOfWindows && (isShare || ADDRESS.matcher(text.replaceAll(TIME, "0")).matches())
+        boolean isAddress =
+                ADDRESS.matcher(text.replaceAll(TIME, "0")).matches()
+                        || (this != DATA && HOST.matcher(text).matches());
+        return !isOfWindows && (isShare || isAddress)
                 ? "looks like an address; a network share must be mounted"
                 : "";
     }

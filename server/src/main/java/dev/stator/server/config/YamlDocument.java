@@ -28,7 +28,8 @@ final class YamlDocument {
     private static final int DEPTH_MAX = 16;
 
     /** The tags that mean no more than the text does. */
-    private static final String PLAIN_TAGS = "tag:yaml.org,2002:(str|int|bool|timestamp|map|seq)";
+    private static final String PLAIN_TAGS =
+            "tag:yaml.org,2002:(str|int|float|bool|timestamp|map|seq)";
 
     private final Iterator<Event> events;
     private final String fileName;

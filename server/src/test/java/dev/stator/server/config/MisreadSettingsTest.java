@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +60,6 @@ class MisreadSettingsTest {
                 "'%KEY%'",
                 "<your-key>",
                 "~",
-                "$my_key",
                 "hidden-${my_key}",
                 "'#{KEY}#'",
                 "((key))",
@@ -77,7 +78,8 @@ class MisreadSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pa$$word", "$ecret", "a${b}c", "!x", "100%", "$2b$12$abc"})
+    @ValueSource(
+            strings = {"pa$$word", "$ecret", "$uper_secret", "a${b}c", "!x", "100%", "$2b$12$abc"})
     void aSecretMayHaveSuchSigns(String text) throws IOException {
         assertThat(secret("!!str '" + text + "'")).isEqualTo(text);
     }
@@ -90,7 +92,6 @@ class MisreadSettingsTest {
                 "off",
                 "None",
                 "127.0.0.1:9000",
-                "10.0.0.9/b",
                 "~/x",
                 "$HOME/x",
                 "~john.doe/x",
@@ -100,7 +101,6 @@ class MisreadSettingsTest {
                 "/mnt/${DISK}/x",
                 "\\\\nas\\x",
                 "//no-such-nas/x",
-                "s3.example.com/b",
                 "s3//b",
                 "\"x\""
             })
@@ -122,6 +122,7 @@ class MisreadSettingsTest {
                 "2026-12-29_08:00/x",
                 "run-08:00:00",
                 "archive.old",
+                "example.com",
                 "../x~",
                 "my archive",
                 "s3"
@@ -140,6 +141,32 @@ class MisreadSettingsTest {
         Files.createDirectory(folder.resolve(new UUID(1, 2).toString()));
         assertThat(read("archive: " + text).archive().location())
                 .contains(new ArchiveLocation.Directory(folder));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.9/b", "s3.example.com/b", "localhost", "minio.internal"})
+    void onlyADataDirectoryMayBeNamedAfterAHost(String text) {
+        assertThatThrownBy(() -> read("archive: " + text)).hasMessageContaining("an address");
+        assertThatThrownBy(() -> read("bucketStore: " + text)).hasMessageContaining("an address");
+        assertThatCode(() -> read("dataDir: " + text)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aNameInSmallLettersIsAPlaceholderWhereItsVariableIsSet() {
+        assertThat(ConfigSection.isPlaceholder("$my_key", Set.of("my_key"))).isTrue();
+        assertThat(ConfigSection.isPlaceholder("$my_key", Set.of("other"))).isFalse();
+    }
+
+    @Test
+    void aTagOfANumberDropsNothing() throws IOException {
+        assertThat(secret("!!float 1.50")).isEqualTo("1.50");
+    }
+
+    @Test
+    void anEndpointMayHaveAnAtSignInItsPathOnly() {
+        assertThat(ArchiveSettings.endpoint("http://store/team@site")).hasPath("/team@site");
+        assertThatThrownBy(() -> ArchiveSettings.endpoint("http://key:hid/den@store"))
+                .hasMessageContaining("no credentials");
     }
 
     @Test
