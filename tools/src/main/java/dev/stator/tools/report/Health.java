@@ -5,6 +5,8 @@ import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,10 @@ public final class Health {
     private final Set<String> unanswering = new TreeSet<>();
     private final Map<Cause, Problem> problems =
             new TreeMap<>(Comparator.comparing(Cause::kind).thenComparing(Cause::node));
+
+    /** The causes of the replicas that are not whole. */
+    private final Set<Problem> flawed = new HashSet<>();
+
     private long partitions;
 
     /** The age of the oldest verification; empty if no partition was verified yet. */
@@ -131,7 +137,12 @@ public final class Health {
         }
         if (whole < REPLICAS) {
             for (GroupPage.Replica member : group.members()) {
-                flaw(member).ifPresent(kind -> note(kind, member.node(), "").add(group));
+                flaw(member)
+                        .ifPresent(kind -> {
+                            Problem cause = note(kind, member.node(), "");
+                            cause.add(group);
+                            flawed.add(cause);
+                        });
             }
         }
     }
@@ -236,9 +247,23 @@ public final class Health {
         return aside.stream().map(Problem::message).toList();
     }
 
-    /** Returns a line for each problem, the worst first. */
+    /**
+     * Returns a line for each problem, the worst first. If one node is the only cause of a
+     * shortage, they share a line.
+     */
     public List<String> problemLines() {
-        return problems.values().stream().map(Problem::message).toList();
+        Map<Problem, String> lines = new LinkedHashMap<>();
+        problems.values().forEach(problem -> lines.put(problem, problem.message()));
+        Problem shortage = problems.get(new Cause(Kind.TWO_WHOLE_REPLICAS, ""));
+        if (shortage != null && flawed.size() == 1) {
+            Problem cause = flawed.iterator().next();
+            cause.messageWith(shortage)
+                    .ifPresent(line -> {
+                        lines.remove(shortage);
+                        lines.put(cause, line);
+                    });
+        }
+        return List.copyOf(lines.values());
     }
 
     /** Returns one line for a healthy cluster; else the status, and a line for each problem. */
@@ -258,9 +283,7 @@ public final class Health {
                 status() == Status.UNKNOWN
                         ? "unknown: no problem was found, but not every replica can be checked"
                         : "unhealthy:";
-        return Stream.concat(
-                        Stream.of(head),
-                        problems.values().stream().map(problem -> "  " + problem.message()))
+        return Stream.concat(Stream.of(head), problemLines().stream().map(line -> "  " + line))
                 .collect(Collectors.joining(System.lineSeparator()));
     }
 

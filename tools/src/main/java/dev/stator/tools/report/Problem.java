@@ -2,6 +2,7 @@ package dev.stator.tools.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
@@ -93,6 +94,13 @@ final class Problem {
                                 counted(partitions, "partition"),
                                 named("table", namedTables(), tables.size()),
                                 named("group", groups, partitions));
+    }
+
+    /** Returns one line for this cause and its effect, if both concern as many partitions. */
+    Optional<String> messageWith(Problem effect) {
+        return partitions == effect.partitions
+                ? Optional.of(message() + "; " + effect.kind.text)
+                : Optional.empty();
     }
 
     private List<String> namedTables() {

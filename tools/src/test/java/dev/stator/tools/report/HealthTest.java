@@ -193,17 +193,17 @@ class HealthTest {
     }
 
     @Test
-    void tenThousandGroupsWithOneCauseTakeThreeLines() {
+    void tenThousandGroupsWithOneCauseAreOneLineAndTwoProblemsInJson() {
         Health health =
                 health(
                         IntStream.range(0, 10_000)
                                 .mapToObj(id -> group(id, "a", "OK", "OK", "AWAY"))
                                 .toArray(String[]::new));
         assertThat(health.forPeople().lines())
-                .hasSize(3)
-                .last()
-                .isEqualTo(
-                        "  node c does not answer: 10000 partitions (table songs; groups 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...)");
+                .containsExactly(
+                        "unhealthy:",
+                        "  node c does not answer: 10000 partitions (table songs; groups 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...); one of three replicas is not whole");
+        assertThat(health.asJson()).contains("TWO_WHOLE_REPLICAS", "AWAY");
     }
 
     @Test
