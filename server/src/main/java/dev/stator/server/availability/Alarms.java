@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +29,10 @@ public final class Alarms {
     /** The requests that were under way to a lost node have ended within this time. */
     private static final long FAILOVER_SECONDS = 5;
 
-    /** Nodes that are lost more often than this count for the burn rates. */
-    private static final long FAILOVERS_APART_SECONDS = 60;
+    /** Each zone may fail over in turn. More failovers in this time count for the burn rates. */
+    private static final int FAILOVERS_MAX = 3;
+
+    private static final long FAILOVERS_WITHIN_SECONDS = 180;
 
     private final Measures measures;
     private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
@@ -37,8 +40,11 @@ public final class Alarms {
     private final AlarmBook book = new AlarmBook();
     private final Thread thread = Thread.ofVirtual().name("alarms").unstarted(this::run);
     private final Deque<Sample> held = new ArrayDeque<>();
-    private long unheardBefore = Long.MAX_VALUE;
-    private long failoverSecond;
+    private final AtomicBoolean hasFailedOver = new AtomicBoolean();
+
+    /** The seconds of the latest failovers that were left out. */
+    private final Deque<Long> failovers = new ArrayDeque<>();
+
     private String ownSilence = "";
     private long returnSecond;
     private volatile List<Alarm> all = List.of();
@@ -53,6 +59,11 @@ public final class Alarms {
      */
     public void add(Supplier<List<Condition>> source) {
         sources.add(source);
+    }
+
+    /** A node has lost its leases, be it this one or another. Any thread may call this. */
+    public void noteFailover() {
+        hasFailedOver.set(true);
     }
 
     /** Returns the alarms that have ended lately, and then those that fire. */
@@ -103,9 +114,7 @@ public final class Alarms {
         return conditions.stream().filter(each -> each.kind() == kind).count();
     }
 
-    /**
-     * Leaves out the seconds around the loss of a node or the return of this one: both have alarms.
-     */
+    /** Leaves out the seconds around a failover, and around this node's return from a silence. */
     private List<Condition> burning(List<Condition> conditions, long second) {
         for (Condition each : conditions) {
             if (each.kind() == AlarmKind.NODE_WAS_SILENT && !each.message().equals(ownSilence)) {
@@ -113,15 +122,14 @@ public final class Alarms {
                 returnSecond = second;
             }
         }
-        long unheard = count(conditions, AlarmKind.NODE_UNHEARD);
-        if (unheard > unheardBefore
-                && Math.abs(second - failoverSecond) > FAILOVERS_APART_SECONDS) {
-            failoverSecond = second;
+        failovers.removeIf(past -> Math.abs(second - past) > FAILOVERS_WITHIN_SECONDS);
+        if (hasFailedOver.getAndSet(false)
+                && !isInFailover(second)
+                && failovers.size() < FAILOVERS_MAX) {
+            failovers.add(second);
         }
-        unheardBefore = unheard;
         held.add(measures.takeForAlarms());
-        if (Math.abs(second - failoverSecond) <= FAILOVER_SECONDS
-                || Math.abs(second - returnSecond) <= FAILOVER_SECONDS) {
+        if (isInFailover(second) || Math.abs(second - returnSecond) <= FAILOVER_SECONDS) {
             held.clear();
         } else if (held.size() > HELD_LOOKS) {
             for (var ofKind : held.remove().kinds().values()) {
@@ -129,6 +137,10 @@ public final class Alarms {
             }
         }
         return burnRates.conditions(second);
+    }
+
+    private boolean isInFailover(long second) {
+        return !failovers.isEmpty() && Math.abs(second - failovers.getLast()) <= FAILOVER_SECONDS;
     }
 
     private static void log(Alarm alarm) {

@@ -103,8 +103,7 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<NodeRuntime> node = Optional.empty();
     private volatile Optional<RpcTransport> toOthers = Optional.empty();
     private volatile Optional<Routers> routers = Optional.empty();
-    private final SilentNodes silentNodes =
-            new SilentNodes(lost -> routers.ifPresent(all -> all.disconnected(lost)));
+    private final SilentNodes silentNodes;
 
     /** The started parts, which are closed in reverse order. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -137,6 +136,10 @@ final class NodeProcess implements RunningServer {
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
         this.watch = new Watch(config.name());
+        this.silentNodes =
+                new SilentNodes(
+                        lost -> routers.ifPresent(all -> all.disconnected(lost)),
+                        watch.alarms()::noteFailover);
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofNode(config.archive());
         this.security = NodeSecurity.start(config);
@@ -412,7 +415,7 @@ final class NodeProcess implements RunningServer {
         parts.push(threads);
         threads.rpc()
                 .scheduleWithFixedDelay(
-                        silentNodes::tick,
+                        () -> silentNodes.tick(System.nanoTime()),
                         SilentNodes.TICK_MILLIS,
                         SilentNodes.TICK_MILLIS,
                         TimeUnit.MILLISECONDS);

@@ -3,6 +3,7 @@ package dev.stator.server.process;
 import dev.stator.replication.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -30,12 +31,17 @@ final class SilentNodes {
     private final Map<NodeId, AtomicInteger> silentTicks = new ConcurrentHashMap<>();
 
     private final Consumer<NodeId> lost;
+    private final Runnable failover;
+    private long tickedAtNanos;
 
     /**
      * @param lost is called once each time that a node counts as lost
+     * @param failover is called then too, and after a pause for which the others count this node as
+     *     lost
      */
-    SilentNodes(Consumer<NodeId> lost) {
+    SilentNodes(Consumer<NodeId> lost, Runnable failover) {
         this.lost = lost;
+        this.failover = failover;
     }
 
     /** Records a message from a node. Any thread may call it. */
@@ -59,9 +65,15 @@ final class SilentNodes {
     }
 
     /** Counts another {@link #TICK_MILLIS}. Only one thread may call it. */
-    void tick() {
+    void tick(long nowNanos) {
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - tickedAtNanos);
+        if (tickedAtNanos != 0 && passedMillis >= TICKS_UNTIL_LOST * TICK_MILLIS) {
+            failover.run();
+        }
+        tickedAtNanos = nowNanos;
         silentTicks.forEach((node, ticks) -> {
             if (ticks.get() < TICKS_UNTIL_LOST && ticks.incrementAndGet() == TICKS_UNTIL_LOST) {
+                failover.run();
                 lost.accept(node);
             }
         });

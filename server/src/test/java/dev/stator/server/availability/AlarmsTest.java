@@ -37,12 +37,33 @@ class AlarmsTest {
         pass(10, 0);
         pass(2, 30);
         conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "gamma", ""));
+        alarms.noteFailover();
         pass(3, 30);
         pass(40, 0);
         assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeUnheard");
 
-        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "beta", ""));
         pass(5, 30);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    private void failOver() {
+        pass(2, 30);
+        alarms.noteFailover();
+        pass(1, 30);
+        alarms.noteFailover();
+        pass(12, 0);
+    }
+
+    @Test
+    void eachZoneMayFailOverInTurnButANodeThatKeepsFailingIsCritical() {
+        for (int round = 0; round < 2; round++) {
+            pass(180, 0);
+            failOver();
+            failOver();
+            failOver();
+            assertThat(alarms.all()).isEmpty();
+        }
+        failOver();
         assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
     }
 
