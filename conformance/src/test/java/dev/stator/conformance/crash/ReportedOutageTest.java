@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,6 +42,9 @@ class ReportedOutageTest {
     private final List<DynamoDbClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger keys = new AtomicInteger();
+
+    /** The errors of the tries that no router served. */
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
     ReportedOutageTest(@TempDir Path directory) throws IOException {
         cluster = new ThreeProcesses(directory);
@@ -75,8 +79,13 @@ class ReportedOutageTest {
         List<Callable<Object>> calls = new ArrayList<>();
         clients.forEach(client ->
                 calls.add(() -> client.putItem(put -> put.tableName("outages").item(item))));
-        return threads.invokeAll(calls).stream()
-                .anyMatch(call -> call.state() == Future.State.SUCCESS);
+        List<Future<Object>> ended = threads.invokeAll(calls);
+        if (ended.stream().anyMatch(call -> call.state() == Future.State.SUCCESS)) {
+            return true;
+        }
+        ended.forEach(call ->
+                failures.merge(call.exceptionNow().getClass().getSimpleName(), 1, Integer::sum));
+        return false;
     }
 
     private double reportedSeconds() {
@@ -116,6 +125,7 @@ class ReportedOutageTest {
 
     private void assertAgrees(String name, Executable fault) throws Throwable {
         double before = reportedSeconds();
+        failures.clear();
         List<Future<Boolean>> tries = new CopyOnWriteArrayList<>();
         try (var timer = Executors.newSingleThreadScheduledExecutor()) {
             var _ =
@@ -133,7 +143,7 @@ class ReportedOutageTest {
             seen += each.get() ? 0 : TRY_EVERY_MILLIS / 1e3;
         }
         assertThat(reportedSeconds() - before)
-                .as(name)
+                .as(() -> name + ": " + failures + "\n" + cluster.tool("admin", "availability"))
                 .isCloseTo(seen, within(Math.max(2, seen / 10)));
     }
 
