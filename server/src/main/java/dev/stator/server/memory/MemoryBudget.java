@@ -89,8 +89,8 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     }
 
     /**
-     * Returns how many jobs of each kind run at once. An export or import holds about 10 MiB beside
-     * the shares.
+     * Returns how many jobs of each kind run at once. An export holds about 10 MiB and an import up
+     * to 17, beside the shares.
      */
     public int jobSlots() {
         return Math.clamp(heapBytes / (96 * MIB), 2, 8);

@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -22,16 +24,12 @@ import org.jspecify.annotations.Nullable;
  * The stored bytes of an object. Ranges are fetched ahead of the reader, so a failed call never
  * passes through a decompressor or a parser, and can be repeated.
  *
- * <p>Where the object's version is its MD5, the bytes are checked against it. An object of up to
- * {@link #AHEAD_BYTES} is checked before any of it is used. Without an MD5, a range counts when two
- * reads in a row agree. A run that resumes also checks that the earlier one has read the same
- * bytes.
+ * <p>No byte is used before it is checked. Where the object's version is its MD5, that checks the
+ * last {@link #AHEAD_BYTES}, which are fetched as a whole. Any other range counts when two reads in
+ * a row agree. A run that resumes also checks that the earlier one has read the same bytes.
  */
 final class ObjectBytes extends InputStream {
-    /**
-     * One record must come within so many bytes. The AWS CLI uploads larger files in parts, which
-     * have no MD5.
-     */
+    /** One record must come within so many bytes. */
     static final int AHEAD_BYTES = 8 << 20;
 
     static final int RANGE_BYTES = 1 << 20;
@@ -49,7 +47,13 @@ final class ObjectBytes extends InputStream {
     private final CRC32C beforeCheckpoint = new CRC32C();
     private final Bucket.Listed object;
     private final Deque<ByteBuffer> ranges = new ArrayDeque<>();
+
+    /** The ranges that wait for the check of the MD5. */
+    private final List<byte[]> tail = new ArrayList<>();
+
+    /** Covers the bytes before the tail. */
     private final MessageDigest digest;
+
     private long fetchedBytes;
     private long readBytes;
     private int mismatches;
@@ -68,7 +72,6 @@ final class ObjectBytes extends InputStream {
         this.object = object;
         Matcher tag = MD5.matcher(object.version());
         md5 = tag.matches() ? tag.group(1) : "";
-        mayBeOpaque = !md5.isEmpty() && object.sizeBytes() > AHEAD_BYTES;
         try {
             this.digest = MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
@@ -101,24 +104,17 @@ final class ObjectBytes extends InputStream {
             mayBeOpaque = false;
             return;
         }
-        byte[] range =
-                bucket.read(
-                        object,
-                        fetchedBytes,
-                        (int) Math.min(RANGE_BYTES, object.sizeBytes() - fetchedBytes));
-        if (md5.isEmpty() && !isConfirmed(range)) {
-            return;
-        }
-        ranges.add(ByteBuffer.wrap(range));
-        beforeCheckpoint.update(
-                range, 0, Math.clamp(from.bytesRead() - fetchedBytes, 0, range.length));
-        fetchedBytes += range.length;
-        if (!md5.isEmpty()) {
-            digest.update(range);
-            if (fetchedBytes == object.sizeBytes()
-                    && !md5.equalsIgnoreCase(HexFormat.of().formatHex(digest.digest()))) {
-                beginAgain();
+        long offset = fetchedBytes + (long) tail.size() * RANGE_BYTES;
+        long leftBytes = object.sizeBytes() - offset;
+        byte[] range = bucket.read(object, offset, (int) Math.min(RANGE_BYTES, leftBytes));
+        if (!md5.isEmpty() && leftBytes <= AHEAD_BYTES) {
+            tail.add(range);
+            if (range.length == leftBytes) {
+                checkTail();
             }
+        } else if (isConfirmed(range)) {
+            digest.update(range);
+            accept(range);
         }
         if (!needsFetch()
                 && fetchedBytes >= from.bytesRead()
@@ -141,18 +137,35 @@ final class ObjectBytes extends InputStream {
         return unconfirmed == null;
     }
 
-    private void beginAgain() throws IOException {
+    private void accept(byte[] range) {
+        ranges.add(ByteBuffer.wrap(range));
+        beforeCheckpoint.update(
+                range, 0, Math.clamp(from.bytesRead() - fetchedBytes, 0, range.length));
+        fetchedBytes += range.length;
+    }
+
+    private void checkTail() throws IOException {
+        List<byte[]> fetched = List.copyOf(tail);
+        tail.clear();
+        MessageDigest whole;
+        try {
+            whole = (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the JDK's MD5 can be cloned", e);
+        }
+        fetched.forEach(whole::update);
+        if (md5.equalsIgnoreCase(HexFormat.of().formatHex(whole.digest()))) {
+            fetched.forEach(this::accept);
+            return;
+        }
         String reason =
                 "The bytes of the object '"
                         + Shown.text(object.key())
                         + "' do not match the MD5 in its ETag";
         mismatches++;
-        if (readBytes > 0 || mismatches == MISMATCHES_MAX) {
+        if (mismatches == MISMATCHES_MAX) {
             throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
         }
-        ranges.clear();
-        beforeCheckpoint.reset();
-        fetchedBytes = 0;
         mayBeOpaque = mismatches == 1;
         if (!mayBeOpaque) {
             throw new IOException(reason);

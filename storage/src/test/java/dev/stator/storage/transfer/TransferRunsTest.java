@@ -496,7 +496,9 @@ class TransferRunsTest {
                         imported(
                                         Format.DYNAMODB_JSON,
                                         compression,
-                                        repeated(empty, ObjectBytes.AHEAD_BYTES / empty.length + 1),
+                                        repeated(
+                                                empty,
+                                                2 * ObjectBytes.AHEAD_BYTES / empty.length + 1),
                                         one)
                                 .firstError())
                 .contains("8 MiB of the object");
@@ -539,39 +541,42 @@ class TransferRunsTest {
 
         assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(12)).errors()).isZero();
         assertThat(loaded).hasSize(12);
-        assertThat(bucket.reads).isEqualTo(1 + 2 * 12);
+        assertThat(bucket.reads).isEqualTo(1 + 2 * (12 + 4));
     }
 
-    @Test
-    void aWrongAnswerNeverGivesAWrongTable() {
+    @ParameterizedTest
+    @CsvSource({"2,2", "10,2", "10,3", "10,5", "10,6", "10,13"})
+    void aWrongAnswerAboutAnObjectWithMd5IsReadAgain(int ranges, int wrongRead) {
+        flipReads(wrongRead, wrongRead);
+
+        assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(ranges)).errors())
+                .isZero();
+        assertThat(loaded).hasSize(ranges).containsOnly(item(1, "x"));
+    }
+
+    private void flipReads(int first, int last) {
         bucket.fault =
                 (read, answer) -> {
-                    if (read == 2) {
+                    if (read >= first && read <= last) {
                         answer[line(1).indexOf('x')] ^= 1;
                     }
                 };
-        imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(2));
-        assertThat(loaded).containsExactly(item(1, "x"), item(1, "x"));
+    }
 
-        bucket.objects.put("a", ranges(9));
-        assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE).reason())
-                .contains("S3Error", "MD5");
+    @ParameterizedTest
+    @CsvSource({"1,1000", "9,3"})
+    void wrongAnswersThatAgreeFailTheImportByItsMd5(int ranges, int lastWrongRead) {
+        bucket.objects.put("a", ranges(ranges));
+        flipReads(2, lastWrongRead);
 
-        bucket.objects.put("a", ranges(1));
-        bucket.fault = (_, answer) -> answer[0] ^= 1;
         assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE).reason())
                 .contains("S3Error", "MD5");
     }
 
     @Test
-    void aWrongAnswerBeforeACheckpointIsNoticedBehindIt() {
-        bucket.objects.put("a", ranges(9));
-        bucket.fault =
-                (read, answer) -> {
-                    if (read == 2) {
-                        answer[line(1).indexOf('x')] ^= 1;
-                    }
-                };
+    void wrongAnswersBeforeACheckpointAreNoticedBehindIt() {
+        bucket.objects.put("a", ranges(17));
+        flipReads(2, 3);
 
         assertThatThrownBy(() -> load(Format.DYNAMODB_JSON, Compression.NONE, 1))
                 .hasMessageContaining("gave different bytes");
