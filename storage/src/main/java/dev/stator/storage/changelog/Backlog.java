@@ -2,6 +2,7 @@ package dev.stator.storage.changelog;
 
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
@@ -64,6 +65,15 @@ public final class Backlog implements AutoCloseable {
         UUID node = streams.node();
         // No record of one series has the checksum of a record of the other.
         UUID series = new UUID(~node.getMostSignificantBits(), node.getLeastSignificantBits());
+        for (String name : disk.list()) {
+            // Whatever cannot be read as a backlog is deleted below. Only its own entries are
+            // expendable.
+            Invariants.check(
+                    !ChangeFile.isOf(node, disk, name),
+                    "the backlog's directory has no file of the node's streams or log",
+                    name,
+                    node);
+        }
         ChangeLog files;
         try {
             files = ChangeLog.open(disk, series, options, onLoss);

@@ -1,5 +1,6 @@
 package dev.stator.storage.changelog;
 
+import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.FileHeader;
 import dev.stator.storage.disk.OtherFormatException;
@@ -87,6 +88,16 @@ record ChangeFile(
         FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
         if (header != null && header.magic() == MAGIC && header.version() != FORMAT_VERSION) {
             throw new OtherFormatException(file.name(), header.version(), FORMAT_VERSION);
+        }
+    }
+
+    /** Returns whether the file's header is sound and names this node. */
+    static boolean isOf(UUID node, Disk disk, String name) {
+        try (DiskFile file = disk.open(name)) {
+            FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
+            return header != null && header.node().equals(node);
+        } catch (IOException _) {
+            return false;
         }
     }
 

@@ -77,6 +77,19 @@ class BacklogTest {
     }
 
     @Test
+    void aDirectoryWithTheFilesOfStreamsIsNotEmptied() throws IOException {
+        try (ChangeLog same =
+                ChangeLog.open(disk, streams.node(), streams.options(), losses::add)) {
+            same.give(GROUP, entries(1, 1).getFirst(), 0);
+        }
+        disk.create("foreign").close();
+
+        assertThatThrownBy(() -> Backlog.open(disk, streams, losses::add))
+                .isInstanceOf(Invariants.Violation.class);
+        assertThat(disk.list()).hasSize(2);
+    }
+
+    @Test
     void entriesOutlastARestartAndGoAfterTheirTime() throws IOException {
         backlog.keep(GROUP, entries(1, 3), 0);
         backlog.close();

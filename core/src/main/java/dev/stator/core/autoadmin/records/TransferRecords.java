@@ -13,6 +13,7 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -101,6 +102,11 @@ public final class TransferRecords {
     }
 
     public void remove(Transfer ended, Consumer<Commit> then) {
+        Invariants.check(
+                ended.hasEnded(),
+                "the record of a running transfer, which pins its moments, is removed",
+                ended.id(),
+                ended.outcome().status());
         writer.delete(
                         keyOf(ended.id()),
                         SystemItems.hasVersion(versionOf(ended)),
