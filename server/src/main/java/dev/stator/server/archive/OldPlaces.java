@@ -5,6 +5,7 @@ import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
 import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DirectoryCalls;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.old.Place;
@@ -27,6 +28,7 @@ public final class OldPlaces implements Place.Opener {
 
     private final ArchiveSettings settings;
     private final BlockSeal seal;
+    private final DirectoryCalls calls = new DirectoryCalls();
     private final SequencedMap<String, ObjectStore> buckets = new LinkedHashMap<>();
 
     public OldPlaces(ArchiveSettings settings, BlockSeal seal) {
@@ -71,7 +73,8 @@ public final class OldPlaces implements Place.Opener {
                 switch (location) {
                     case ArchiveLocation.Bucket bucket -> storeOf(bucket, endpoint);
                     case ArchiveLocation.Directory(Path path) -> {
-                        if (!Files.isDirectory(path) || !Files.isReadable(path)) {
+                        if (!calls.make(
+                                name, () -> Files.isDirectory(path) && Files.isReadable(path))) {
                             throw new IOException(
                                     path + " is not a directory that this process can read");
                         }

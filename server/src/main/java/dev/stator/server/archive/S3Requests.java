@@ -3,7 +3,7 @@ package dev.stator.server.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.files.ExportLayout;
-import dev.stator.storage.archive.jobs.StoreCalls;
+import dev.stator.storage.archive.objects.StoreCalls;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.S3Access;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.storage.archive.objects.DirectoryCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** The buckets that the operator has given to accounts. No job gets a bucket in another way. */
@@ -98,7 +100,7 @@ public final class Buckets {
                                         .formatted(path, other));
                     }
                 }
-                return Optional.of(new Buckets(accounts, name -> new FolderBucket(path, name)));
+                return Optional.of(new Buckets(accounts, foldersOf(path, accounts)));
             }
             case BucketStore.Server(Optional<URI> endpoint) -> {
                 if (accounts.isEmpty()) {
@@ -115,6 +117,18 @@ public final class Buckets {
                 return Optional.of(new Buckets(accounts, S3Bucket.at(endpoint, settings.access())));
             }
         }
+    }
+
+    /** Each configured bucket may be a mount of its own. Without any, one account has them all. */
+    private static Function<String, Bucket> foldersOf(
+            Path root, Map<String, List<String>> accounts) {
+        Map<String, DirectoryCalls> calls = new ConcurrentHashMap<>();
+        return name ->
+                new FolderBucket(
+                        root,
+                        name,
+                        calls.computeIfAbsent(
+                                accounts.isEmpty() ? "" : name, _ -> new DirectoryCalls()));
     }
 
     /** Resolves the symbolic links of a path as far as it exists. */

@@ -4,6 +4,7 @@ import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.Shown;
 import dev.stator.model.Utf8;
+import dev.stator.storage.archive.objects.DirectoryCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
@@ -53,12 +54,14 @@ final class FolderBucket implements Bucket {
 
     private final Path root;
     private final String name;
+    private final DirectoryCalls calls;
 
     private interface Work<T> {
         T in(SecureDirectoryStream<Path> folder) throws IOException;
     }
 
-    FolderBucket(Path root, String name) {
+    FolderBucket(Path root, String name, DirectoryCalls calls) {
+        this.calls = calls;
         this.root = root;
         this.name = name;
     }
@@ -241,6 +244,10 @@ final class FolderBucket implements Bucket {
     private <T> Optional<T> inFolderOf(String key, boolean creates, Work<T> work)
             throws IOException {
         BucketException.checkKey(name);
+        return calls.make(key, () -> fromRoot(key, creates, work));
+    }
+
+    private <T> Optional<T> fromRoot(String key, boolean creates, Work<T> work) throws IOException {
         List<String> parts = List.of((name + "/" + key).split("/", -1));
         if (!Files.isDirectory(root)) {
             throw noSuchBucket();

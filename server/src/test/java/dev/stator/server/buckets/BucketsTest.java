@@ -10,9 +10,11 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.launch.StartException;
+import dev.stator.storage.archive.objects.StoreCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,6 +62,27 @@ class BucketsTest {
 
     private static void assertFails(String code, ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(BucketException.class).hasMessageStartingWith(code);
+    }
+
+    @Test
+    void aJobThatIsAbortedDoesNotWaitForItsFolder() throws Exception {
+        Files.write(folder().resolve("file"), TEXT);
+        Bucket bucket = open("own");
+        StoreCalls calls = new StoreCalls(() -> 0);
+        StoreCalls.Call<Boolean> abort =
+                () -> {
+                    calls.abortAfter(0);
+                    return true;
+                };
+
+        calls.run(() -> {
+            assertThatThrownBy(() -> StoreCalls.make(abort))
+                    .isInstanceOf(InterruptedIOException.class);
+            assertThatThrownBy(() -> bucket.find("file"))
+                    .isInstanceOf(InterruptedIOException.class);
+        });
+
+        assertThat(bucket.find("file")).isPresent();
     }
 
     @Test

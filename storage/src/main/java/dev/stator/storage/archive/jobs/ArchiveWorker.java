@@ -194,10 +194,12 @@ public final class ArchiveWorker implements JobWorker {
             List<AssignedJob> heirs =
                     queued.stream().filter(heir -> needsSlotOf(heir, job)).toList();
             boolean isOver = nowNanos - turn.beganNanos() >= TURN_NANOS && !heirs.isEmpty();
-            // Stalled jobs abort no calls: with a slow store, none of them would ever get an
-            // answer.
+            // Stalled jobs abort only hung calls: with a slow store, none of them would ever get
+            // an answer.
             if ((isOver && !job.isBusy()) || !heirs.stream().allMatch(AssignedJob::isStalled)) {
                 job.closeIfStuck();
+            } else if (!heirs.isEmpty()) {
+                job.abortIfHung();
             }
             if (running.contains(turn) && job.isOpen() && job.isReady()) {
                 concurrency.executor().execute(job.nextStep(isOver));

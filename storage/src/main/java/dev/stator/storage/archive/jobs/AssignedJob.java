@@ -4,6 +4,7 @@ import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker.Report;
 import dev.stator.core.jobs.JobWorker.State;
+import dev.stator.storage.archive.objects.StoreCalls;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -21,6 +22,11 @@ final class AssignedJob {
 
     /** A run that has waited so long gives its slot up, although that loses work. */
     static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * A call that takes so long gives way even to a stalled job. One to a directory has no timeout.
+     */
+    static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Items count as lost when so many reads without progress say so, which takes 30 s. */
     static final int LOSSES_MAX = 16;
@@ -128,6 +134,13 @@ final class AssignedJob {
         } else if (report.state() == State.WAITING && nowNanos() - workedNanos >= STUCK_NANOS) {
             isStalled = true;
             close();
+        }
+    }
+
+    void abortIfHung() {
+        Step present = step;
+        if (present != null) {
+            present.calls().abortAfter(HUNG_NANOS);
         }
     }
 

@@ -48,6 +48,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private final Path root;
     private final Path incoming;
+    private final DirectoryCalls calls = new DirectoryCalls();
     private volatile boolean isPrepared;
 
     /** Touches no file. The directory is created with the first object, or by {@link #prepare}. */
@@ -140,6 +141,10 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public byte[] read(String name) throws IOException {
         ObjectNames.check(name);
+        return calls.make(name, () -> readAll(name));
+    }
+
+    private byte[] readAll(String name) throws IOException {
         try (FileChannel channel = open(name)) {
             long size = channel.size();
             if (size > OBJECT_BYTES_MAX) {
@@ -152,9 +157,13 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
         ObjectNames.checkRange(name, offset, length);
-        try (FileChannel channel = open(name)) {
-            return read(channel, name, offset, length);
-        }
+        return calls.make(
+                name,
+                () -> {
+                    try (FileChannel channel = open(name)) {
+                        return read(channel, name, offset, length);
+                    }
+                });
     }
 
     private FileChannel open(String name) throws IOException {
@@ -183,10 +192,19 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
         ObjectNames.checkList(prefix, limit);
-        List<Listed> found = new ArrayList<>();
-        collect(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, after, limit, found);
-        checkPresent();
-        return found;
+        return calls.make(
+                prefix,
+                () -> {
+                    List<Listed> found = new ArrayList<>();
+                    collect(
+                            prefix.substring(0, prefix.lastIndexOf('/') + 1),
+                            prefix,
+                            after,
+                            limit,
+                            found);
+                    checkPresent();
+                    return found;
+                });
     }
 
     /** Adds the objects below a directory, whose name is empty or ends with a slash. */

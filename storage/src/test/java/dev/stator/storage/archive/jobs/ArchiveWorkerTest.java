@@ -18,6 +18,8 @@ import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.objects.DirectoryCalls;
+import dev.stator.storage.archive.objects.StoreCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -69,6 +71,11 @@ class ArchiveWorkerTest {
     /** The store never answers a step that runs on a virtual thread. */
     private final Semaphore silentCalls = new Semaphore(0);
 
+    /** Whether that store is a directory, whose calls return once the mount has a permit. */
+    private boolean hangs;
+
+    private final Semaphore mount = new Semaphore(0);
+
     /** The read of this number throws the failure. */
     private int failingRead = -1;
 
@@ -88,6 +95,16 @@ class ArchiveWorkerTest {
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
+            if (Thread.currentThread().isVirtual() && hangs) {
+                return new DirectoryCalls()
+                        .make(
+                                "layer",
+                                () -> {
+                                    silentCalls.release();
+                                    mount.acquireUninterruptibly();
+                                    throw failure;
+                                });
+            }
             if (Thread.currentThread().isVirtual()) {
                 return StoreCalls.make(() -> {
                     silentCalls.release();
@@ -426,6 +443,37 @@ class ArchiveWorkerTest {
         assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(2));
         finish();
         assertThat(loaded.values()).hasSize(2).allMatch(keys -> keys.size() == ITEMS);
+    }
+
+    @Test
+    @Timeout(60)
+    void aJobWhoseDirectoryHangsGivesItsSlotEvenToAStalledOne() throws InterruptedException {
+        onRead = () -> failingRead = reads;
+        worker.assign(List.of(order(1, "a", true), order(2, "a", true)));
+        pass(12);
+        onRead = () -> {};
+        hangs = true;
+        List<Thread> steps = new ArrayList<>();
+        executor =
+                step -> {
+                    steps.add(Thread.startVirtualThread(step));
+                    executor = Runnable::run;
+                };
+        for (int i = 0; i < 100 && steps.isEmpty(); i++) {
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
+            worker.step();
+        }
+        silentCalls.acquire();
+        pass(50);
+        assertThat(inFlight).isEmpty();
+
+        pass(10);
+        steps.getFirst().join();
+        pass(1);
+
+        assertThat(inFlight).isNotEmpty();
+        mount.release();
+        finish();
     }
 
     @Test

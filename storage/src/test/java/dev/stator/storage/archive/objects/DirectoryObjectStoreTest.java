@@ -2,14 +2,19 @@ package dev.stator.storage.archive.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a directory adds to the contract of all stores, which a conformance test checks. */
@@ -17,6 +22,48 @@ class DirectoryObjectStoreTest {
     private static final byte[] BYTES = {1, 2, 3};
 
     @TempDir private Path directory;
+
+    /** Opening a named pipe hangs until it has a writer, and no interrupt ends that. */
+    @Test
+    @Timeout(60)
+    void aJobLeavesACallThatHangsBehindUpToABound() throws Exception {
+        ObjectStore store = new DirectoryObjectStore(directory);
+        store.create("sound", BYTES);
+        for (int i = 0; i < DirectoryCalls.ABANDONED_MAX; i++) {
+            assertThat(store.read("sound")).isEqualTo(BYTES);
+            String name = "pipe" + i;
+            assertThat(
+                            new ProcessBuilder("mkfifo", directory.resolve(name).toString())
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            StoreCalls calls = new StoreCalls(() -> 0);
+            FutureTask<byte[]> read = new FutureTask<>(() -> store.read(name, 0, 1));
+            Thread.ofPlatform().daemon().start(() -> calls.run(read));
+            while (threadsInOpen() <= i) {
+                Thread.onSpinWait();
+            }
+
+            calls.abortAfter(0);
+
+            assertThatThrownBy(read::get).hasCauseInstanceOf(InterruptedIOException.class);
+            assertThatThrownBy(() -> store.read(name)).hasMessageContaining("hangs");
+        }
+        assertThatThrownBy(() -> store.list("", "", 1)).hasMessageContaining("hangs");
+
+        for (int i = 0; i < DirectoryCalls.ABANDONED_MAX; i++) {
+            Files.newOutputStream(directory.resolve("pipe" + i)).close();
+        }
+        while (catchThrowable(() -> store.read("sound")) != null) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private static long threadsInOpen() {
+        return Thread.getAllStackTraces().values().stream()
+                .filter(stack -> Arrays.toString(stack).contains("DirectoryObjectStore.open"))
+                .count();
+    }
 
     @Test
     void anUnmountedDirectoryIsDownAndLacksNoObject() throws IOException {

@@ -1,4 +1,4 @@
-package dev.stator.storage.archive.jobs;
+package dev.stator.storage.archive.objects;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,8 +11,9 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
- * The calls that one step of a job makes over the network. Each runs on a virtual thread, because
- * an interrupt closes the socket in which such a thread blocks. Any thread may abort them.
+ * The calls that one step of a job makes to its stores. Any thread may abort them. A call over the
+ * network runs on a virtual thread, because an interrupt closes the socket in which such a thread
+ * blocks. {@link DirectoryCalls} makes those to a directory.
  */
 public final class StoreCalls {
     private static final ScopedValue<StoreCalls> OF_STEP = ScopedValue.newInstance();
@@ -27,6 +28,9 @@ public final class StoreCalls {
     private Future<?> latest = CompletableFuture.completedFuture(true);
     private long beganNanos;
 
+    /** An interrupt would close a file, and wait for the call that hangs in it. */
+    private boolean isInterruptible;
+
     public StoreCalls(LongSupplier clock) {
         this.clock = clock;
     }
@@ -38,8 +42,12 @@ public final class StoreCalls {
 
     /** Outside of a job's step, the call runs on this thread. */
     public static <T> T make(Call<T> call) throws IOException {
+        return make(call, Thread.ofVirtual());
+    }
+
+    static <T> T make(Call<T> call, Thread.Builder threads) throws IOException {
         try {
-            return OF_STEP.isBound() ? OF_STEP.get().begin(call).get() : call.call();
+            return OF_STEP.isBound() ? OF_STEP.get().begin(call, threads).get() : call.call();
         } catch (CancellationException | InterruptedException _) {
             throw new InterruptedIOException("no answer yet, and another job needs the slot");
         } catch (ExecutionException e) {
@@ -51,25 +59,25 @@ public final class StoreCalls {
         }
     }
 
-    private synchronized <T> Future<T> begin(Call<T> call) {
+    private synchronized <T> Future<T> begin(Call<T> call, Thread.Builder threads) {
         if (areAborted()) {
             throw new CancellationException();
         }
         FutureTask<T> task = new FutureTask<>(call);
         latest = task;
         beganNanos = clock.getAsLong();
-        Thread.startVirtualThread(task);
+        isInterruptible = threads.start(task).isVirtual();
         return task;
     }
 
     /** Fails the present call if it has lasted so long, and then all later ones. */
     public synchronized void abortAfter(long nanos) {
         if (clock.getAsLong() - beganNanos >= nanos) {
-            latest.cancel(true);
+            latest.cancel(isInterruptible);
         }
     }
 
-    synchronized boolean areAborted() {
+    public synchronized boolean areAborted() {
         return latest.isCancelled();
     }
 }
