@@ -28,7 +28,12 @@ public final class IonTextReader implements RecordReader {
 
     private static final Pattern SYMBOL_TABLE =
             Pattern.compile("'?\\$(ion_symbol_table|3)'?\\s*::");
-    private static final Pattern APPENDS = Pattern.compile(":\\s*'?\\$(ion_symbol_table|3)\\b");
+
+    /**
+     * Finds every spelling of the field by which a table extends the last one. The parser decides.
+     */
+    private static final Pattern MAY_APPEND = Pattern.compile("imports|\\$6|\\\\|'''");
+
     private static final Pattern SYMBOL_ID = Pattern.compile("\\$\\d");
     private static final byte[] NO_SYMBOLS = {};
 
@@ -39,6 +44,8 @@ public final class IonTextReader implements RecordReader {
 
     /** The text of the local symbol tables that are in force. */
     private byte[] symbols = NO_SYMBOLS;
+
+    private long openLists;
 
     /**
      * @param in in UTF-8; closed with this reader
@@ -69,7 +76,7 @@ public final class IonTextReader implements RecordReader {
             return false;
         }
         symbols =
-                APPENDS.matcher(text).find()
+                MAY_APPEND.matcher(text).find()
                         ? new IonRecord(struct.place(), struct.text(), symbols).withSymbols()
                         : struct.text();
         if (symbols.length > SYMBOLS_BYTES_MAX) {
@@ -83,6 +90,7 @@ public final class IonTextReader implements RecordReader {
     private @Nullable ItemRecord nextStruct() throws IOException {
         window.skipPassing();
         for (int skipped = between(); skipped > 0; skipped = between()) {
+            openLists += window.at(0) == '[' ? 1 : window.at(0) == ']' ? -1 : 0;
             window.advance(skipped);
         }
         int length = window.measure(new Struct());
@@ -90,9 +98,13 @@ public final class IonTextReader implements RecordReader {
             return new OversizeRecord(window.place(), window.pass(new Struct()));
         }
         if (length == 0) {
+            if (openLists > 0) {
+                throw new UnreadableFileException(
+                        window.place().file(), "the Ion text ends within a list; copy it again");
+            }
             return null;
         }
-        while (window.at(length - 1) <= ' ') {
+        while (isSpace(window.at(length - 1))) {
             length--;
         }
         byte[] text = window.copy(0, length);
@@ -106,7 +118,7 @@ public final class IonTextReader implements RecordReader {
     /** Returns how many of the next bytes stand between structs; 0 where one begins. */
     private int between() throws IOException {
         int c = window.at(0);
-        if ((c >= 0 && c <= ' ') || c == '[' || c == ']' || c == ',') {
+        if (isSpace(c) || c == '[' || c == ']' || c == ',') {
             return 1;
         }
         if (startsWith("//", 0)) {
@@ -125,6 +137,11 @@ public final class IonTextReader implements RecordReader {
         symbols = NO_SYMBOLS;
         // A version marker stays with a struct on its line, as the service writes them.
         return startsWith(" {", VERSION.length()) ? 0 : VERSION.length();
+    }
+
+    /** Other control characters are damage, such as the zeros of a lost block. */
+    private static boolean isSpace(int c) {
+        return c == ' ' || (c >= '\t' && c <= '\r');
     }
 
     private boolean startsWith(String text, int offset) throws IOException {

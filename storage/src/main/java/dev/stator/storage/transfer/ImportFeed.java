@@ -45,10 +45,11 @@ final class ImportFeed implements Loader.Feed {
     private static final int ERRORS_LOGGED_MAX = 100;
     private static final int REASON_CHARS_MAX = 200;
 
-    /** What one call reads at most without finding a row. */
-    private static final int RECORDS_PER_CALL = 2_048;
+    /** After so much work the feed pauses, so that the step ends and other imports parse. */
+    private static final int WORK_BYTES_MAX = 2 << 20;
 
-    private static final int BYTES_PER_CALL = 2 << 20;
+    /** Small records cost more than their bytes. */
+    private static final int RECORD_COST_BYTES = 1 << 10;
 
     /** To word an error may cost as much as to parse so many bytes. */
     private static final int ERROR_COST_BYTES = 32 << 10;
@@ -69,6 +70,9 @@ final class ImportFeed implements Loader.Feed {
 
     /** How many records of the open object were read, by this feed. */
     private long records;
+
+    /** The work since the last pause, in bytes of text. */
+    private long workBytes;
 
     private long items;
     private long sizeBytes;
@@ -249,13 +253,8 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private @Nullable Row nextOf(ObjectRecords object) throws ObjectRecords.UnreadableException {
-        long bytes = 0;
-        for (int i = 0;
-                i < RECORDS_PER_CALL
-                        && bytes < BYTES_PER_CALL
-                        && errors < ERRORS_MAX
-                        && !needsFetch();
-                i++) {
+        while (workBytes < WORK_BYTES_MAX && errors < ERRORS_MAX && !needsFetch()) {
+            long textBefore = object.textBytes();
             boolean isDone = isSkipping();
             ItemRecord record = object.next();
             if (record == null) {
@@ -263,7 +262,9 @@ final class ImportFeed implements Loader.Feed {
                 return null;
             }
             records++;
-            bytes += record.sizeBytes();
+            workBytes +=
+                    RECORD_COST_BYTES
+                            + Math.max(record.sizeBytes(), object.textBytes() - textBefore);
             if (!isDone) {
                 position =
                         new Position(
@@ -278,9 +279,10 @@ final class ImportFeed implements Loader.Feed {
                 if (row != null || open == null) {
                     return row;
                 }
-                bytes += ERROR_COST_BYTES;
+                workBytes += ERROR_COST_BYTES;
             }
         }
+        workBytes = 0;
         return null;
     }
 

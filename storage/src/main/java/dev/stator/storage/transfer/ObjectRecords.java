@@ -54,6 +54,7 @@ final class ObjectRecords implements AutoCloseable {
     private @Nullable InputStream text;
     private @Nullable RecordReader reader;
     private long sinceRecordBytes;
+    private long textBytes;
 
     ObjectRecords(Transfer transfer, ObjectBytes ranges) {
         this.table = transfer.table();
@@ -63,6 +64,11 @@ final class ObjectRecords implements AutoCloseable {
 
     ObjectBytes bytes() {
         return ranges;
+    }
+
+    /** Returns how much text was read, with the spaces, comments and tables between records. */
+    long textBytes() {
+        return textBytes;
     }
 
     /** Returns the next record, or null at the end. It does not call the bucket. */
@@ -145,6 +151,7 @@ final class ObjectRecords implements AutoCloseable {
             }
             int read = super.read(target, offset, Math.min(length, BUFFER_BYTES));
             sinceRecordBytes += Math.max(0, read);
+            textBytes += Math.max(0, read);
             return read;
         }
     }

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what exports write and what imports read, from any checkpoint on. */
 class TransferRunsTest {
@@ -673,6 +674,58 @@ class TransferRunsTest {
         imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(ranges));
 
         assertThat(loaded).hasSize(ranges).containsOnly(item(1, "x"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {pk:1}\\0\\0\\0{pk:3} | no Ion
+                    {pk:1}\\n\\0\\0\\0 | no Ion
+                    [{pk:1}, | ends within a list
+                    """)
+    void ionThatHasLostItemsIsAnError(String text, String error) {
+        assertThat(
+                        imported(
+                                        Format.ION,
+                                        Compression.NONE,
+                                        text.translateEscapes().getBytes(UTF_8))
+                                .firstError())
+                .contains(error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "imports:/**/$3",
+                "$6:'\\x24ion_symbol_table'",
+                "'i\\x6dports':$3",
+                "'''imp''' '''orts''':$3"
+            })
+    void aSymbolTableExtendsTheLastOneInAnySpelling(String field) {
+        String text =
+                "$ion_symbol_table::{symbols:[\"v\"]} $ion_symbol_table::{%s,symbols:[\"w\"]} {pk:1,$10:\"x\"}"
+                        .formatted(field);
+
+        FileProgress files = imported(Format.ION, Compression.NONE, text.getBytes(UTF_8));
+
+        assertThat(loaded).as(files.firstError()).containsExactly(item(1, "x"));
+    }
+
+    @Test
+    void aFeedPausesAfterMuchTextEvenIfItHasItems() throws IOException {
+        bucket.objects.put(
+                "a", compressed(Compression.ZSTD, (" ".repeat(1 << 20) + line(1)).repeat(9)));
+        try (ImportFeed feed = feed(Format.DYNAMODB_JSON, Compression.ZSTD, JobProgress.NONE)) {
+            while (feed.needsFetch()) {
+                feed.fetch();
+            }
+            while (feed.next() != null) {
+                assertThat(feed.progress().items()).isLessThan(3);
+            }
+            assertThat(feed.next()).isNotNull();
+        }
     }
 
     @Test
