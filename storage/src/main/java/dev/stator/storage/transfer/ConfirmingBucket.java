@@ -1,11 +1,12 @@
 package dev.stator.storage.transfer;
 
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.Shown;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks a bucket again before one answer fails a job or hides an object. */
+/** Asks a bucket again before one answer fails a job, hides an object or confirms a write. */
 record ConfirmingBucket(Bucket bucket) implements Bucket {
     private static final int ASKS_MAX = 3;
 
@@ -61,5 +62,11 @@ record ConfirmingBucket(Bucket bucket) implements Bucket {
                     bucket.write(key, content, sse);
                     return key;
                 });
+        if (insisting(() -> bucket.find(key))
+                .filter(object -> object.sizeBytes() == content.length)
+                .isEmpty()) {
+            throw new IOException(
+                    "the bucket does not list '" + Shown.text(key) + "' as it was written");
+        }
     }
 }

@@ -29,6 +29,9 @@ final class MemoryBucket implements Bucket {
     Fault writeFault = (_, _) -> {};
     private int writes;
 
+    /** Whether every other write succeeds without an effect. */
+    boolean dropsWrites;
+
     /** What follows the digits in the ETag of an object that was uploaded in parts. */
     String parts = "";
 
@@ -80,6 +83,8 @@ final class MemoryBucket implements Bucket {
     @Override
     public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
         writeFault.apply(++writes, content);
-        objects.put(key, content);
+        if (!dropsWrites || writes % 2 == 0) {
+            objects.put(key, content);
+        }
     }
 }

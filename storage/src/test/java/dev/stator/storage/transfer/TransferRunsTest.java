@@ -325,7 +325,7 @@ class TransferRunsTest {
                                                 new TableMoment(1, export.table().id(), micros))
                                         .toList()),
                         from),
-                new ExportFiles(export, bucket, () -> 3_000),
+                new ExportFiles(export, new ConfirmingBucket(bucket), () -> 3_000),
                 from);
     }
 
@@ -364,6 +364,25 @@ class TransferRunsTest {
         }
 
         assertThat(run.state()).isEqualTo(JobWorker.State.DONE);
+        assertThat(bucket.objects).containsExactlyInAnyOrderEntriesOf(expected);
+    }
+
+    @Test
+    void anExportWritesAgainWhatTheBucketHasConfirmedAndLacks() throws IOException {
+        finish(export(List.of(item(1, "x")), ExportFilter.NONE, JobProgress.NONE));
+        Map<String, byte[]> expected = Map.copyOf(bucket.objects);
+        bucket.objects.clear();
+        bucket.dropsWrites = true;
+
+        ExportRun run = export(List.of(item(1, "x")), ExportFilter.NONE, JobProgress.NONE);
+        for (int i = 0; i < 100 && run.state() != JobWorker.State.DONE; i++) {
+            try {
+                run.step(true);
+            } catch (IOException e) {
+                assertThat(e).hasMessageContaining("does not list");
+            }
+        }
+
         assertThat(bucket.objects).containsExactlyInAnyOrderEntriesOf(expected);
     }
 
