@@ -37,6 +37,17 @@ public record Dating(long micros, Doubt doubt) {
             return toMicros <= fromMicros;
         }
 
+        /** Returns the moments of both, and those between. */
+        public Doubt and(Doubt other) {
+            if (isEmpty() || other.isEmpty()) {
+                return isEmpty() ? other : this;
+            }
+            return new Doubt(
+                    Math.min(fromMicros, other.fromMicros),
+                    Math.max(toMicros, other.toMicros),
+                    isSkipped && other.isSkipped);
+        }
+
         public Doubt below(long micros) {
             return micros <= fromMicros
                     ? NONE

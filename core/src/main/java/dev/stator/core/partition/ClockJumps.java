@@ -75,6 +75,9 @@ public final class ClockJumps {
         long lastedMicros = leftMicros - landedMicros;
         boolean returns =
                 aheadMicros > TOLERANCE_MICROS && Math.abs(jumpMicros + micros) <= TOLERANCE_MICROS;
+        boolean staysBack =
+                lastedMicros < 2 * SHORT_JUMP_MICROS && jumpMicros + micros < -TOLERANCE_MICROS;
+        Doubt earlier = staysBack ? corrected : Doubt.NONE;
         corrected = Doubt.NONE;
         if (micros < 0 && returns && lastedMicros >= SHORT_JUMP_MICROS) {
             corrected = new Doubt(lastMicros - lastedMicros, leftMicros, false);
@@ -85,6 +88,7 @@ public final class ClockJumps {
                             leftMicros,
                             false);
         }
+        corrected = corrected.and(earlier);
         aheadMicros = (returns || lastedMicros < MEMORY_MICROS ? aheadMicros : 0) + micros;
         jumpMicros = micros;
         landedMicros = lastMicros;
@@ -109,6 +113,13 @@ public final class ClockJumps {
                         lastMicros - Math.min(0, offMicros),
                         false)
                 : Doubt.NONE;
+    }
+
+    /** Returns this reading of the wall clock, or a higher one before a recent correction. */
+    long highestAt(long nowMicros) {
+        var _ = doubtAt(nowMicros);
+        boolean isRecent = lastMicros - landedMicros < 2 * SHORT_JUMP_MICROS;
+        return Math.max(nowMicros, isRecent ? corrected.toMicros() : 0);
     }
 
     /**

@@ -46,7 +46,11 @@ final class Timestamps {
 
     private long datedMicros;
 
+    /** The last correction of the clock, what the marks tell of it, and since when. */
+    private Doubt corrected = Doubt.NONE;
+
     private Doubt reported = Doubt.NONE;
+    private long reportedMicros;
 
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
@@ -119,7 +123,10 @@ final class Timestamps {
                 : command;
     }
 
-    /** Dates a mark. The first after a correction of the clock doubts the writes before that. */
+    /**
+     * Dates a mark. Those after a correction of the clock doubt the writes before that. Several do,
+     * since no other node has a copy of a mark.
+     */
     Dating datingOfMark(long markedMicros) {
         ClockJumps jumps = host.clockJumps();
         if (jumps == null) {
@@ -127,11 +134,27 @@ final class Timestamps {
         }
         long nowMicros = nowMicros();
         Doubt doubt = jumps.doubtAt(nowMicros).below(markedMicros + 1);
-        if (!jumps.corrected().isEmpty() && !jumps.corrected().equals(reported)) {
-            reported = jumps.corrected();
-            doubt = reported.below(datedMicros + 1);
+        if (jumps.corrected().isEmpty()) {
+            return new Dating(nowMicros, doubt);
         }
-        return new Dating(nowMicros, doubt);
+        if (!jumps.corrected().equals(corrected)) {
+            corrected = jumps.corrected();
+            reported = corrected.below(datedMicros + 1);
+            reportedMicros = nowMicros - 1;
+        } else if (reported.toMicros() > nowMicros) {
+            // This mark lies below those writes too, which the archive sees by itself.
+            reported = reported.below(reportedMicros);
+        }
+        return new Dating(nowMicros, reported.isEmpty() ? doubt : reported);
+    }
+
+    /** Earlier leaders may have written up to now, by clocks that were as wrong as this one. */
+    void beginLeadership() {
+        settle(host.maySettleMicros());
+        long nowMicros = nowMicros();
+        ClockJumps jumps = host.clockJumps();
+        datedMicros = Math.max(datedMicros, jumps == null ? nowMicros : jumps.highestAt(nowMicros));
+        corrected = Doubt.NONE;
     }
 
     /** Returns whether only a clock that was ahead can have given this time. */

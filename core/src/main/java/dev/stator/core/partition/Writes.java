@@ -100,7 +100,7 @@ final class Writes {
     /** This replica has read its group's rows. */
     void beginLeadership(List<Command.Prepared> found) {
         prepared.load(found, host.wallClockMillis());
-        timestamps.settle(host.maySettleMicros());
+        timestamps.beginLeadership();
     }
 
     /**

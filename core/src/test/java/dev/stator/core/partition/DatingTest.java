@@ -17,6 +17,8 @@ import dev.stator.model.codec.BinaryReader;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader's entries and marks tell the archive about its clock. */
 class DatingTest {
@@ -88,10 +90,49 @@ class DatingTest {
         assertThat(datingOf(put("a", 2))).isEqualTo(Dating.NONE);
         long stamped = rightMicros + 5 * SECOND;
         pass(30 * SECOND, 0);
-        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
-                .isEqualTo(new Doubt(START + SECOND, stamped + 1, false));
+        for (int mark = 0; mark < 4; mark++) {
+            assertThat(leader.partition.datingOfMark(rightMicros).doubt())
+                    .isEqualTo(new Doubt(START + SECOND, stamped + 1, false));
+            pass(30 * SECOND, 0);
+        }
         assertThat(leader.partition.datingOfMark(rightMicros))
                 .isEqualTo(new Dating(rightMicros, Doubt.NONE));
+    }
+
+    @Test
+    void laterMarksDoNotProlongTheGapThatTheFirstHasEnded() {
+        pass(0, HOUR);
+        leader.call(put("a", 1));
+        pass(100 * SECOND, 0);
+        long firstMicros = rightMicros;
+        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
+                .isEqualTo(new Doubt(START, START + HOUR + 1, false));
+        pass(30 * SECOND, 0);
+        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
+                .isEqualTo(new Doubt(START, firstMicros - 1, false));
+    }
+
+    @Test
+    void aNewLeaderDoubtsTheWritesOfItsPredecessors() {
+        pass(10 * SECOND, -3 * SECOND);
+        leader.partition.stopLeading();
+        leader.lead();
+        pass(10 * SECOND, -3 * SECOND);
+        assertThat(leader.partition.datingOfMark(START).doubt())
+                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-22, -18})
+    void aSecondStepOfACorrectionKeepsTheDoubtOfTheFirst(long seconds) {
+        pass(100 * SECOND, 0);
+        leader.call(put("a", 1));
+        pass(0, -20 * SECOND);
+        leader.call(put("b", 1));
+        pass(SECOND, seconds * SECOND);
+        Doubt doubt = leader.partition.datingOfMark(START).doubt();
+        assertThat(doubt.fromMicros()).isLessThanOrEqualTo(START - 20 * SECOND);
+        assertThat(doubt.toMicros()).isEqualTo(START + 100 * SECOND);
     }
 
     @Test
