@@ -37,6 +37,11 @@ public record Chain(
         bases = List.copyOf(bases);
     }
 
+    Chain with(Span other) {
+        return new Chain(
+                group, other, reachedLsn, exactFromLsn, floorMin, ahead, marks, splits, bases);
+    }
+
     /** Returns whether the chain can only go on from a base above all that the layers have. */
     boolean needsNoVersion() {
         long highestLsn = ahead.isEmpty() ? reachedLsn : ahead.getLast().lastLsn();

@@ -68,7 +68,15 @@ final class ManifestCodec {
         }
         list(out, manifest.folded(), folded -> write(out, folded));
         list(out, manifest.layers(), layer -> write(out, layer));
-        list(out, manifest.tables(), table -> write(out, table));
+        list(
+                out,
+                manifest.tables(),
+                table ->
+                        write(
+                                out,
+                                version >= 2
+                                        ? table
+                                        : table.withGapsInSpans(head.publishedMicros())));
         list(out, manifest.findings(), finding -> write(out, finding));
         if (version >= 2) {
             write(out, manifest.sharing());

@@ -22,6 +22,10 @@ public record Span(KeyRange range, long floor, long fromMicros, long toMicros) {
         return toMicros < fromMicros;
     }
 
+    Span from(long micros) {
+        return new Span(range, floor, micros, toMicros);
+    }
+
     public Span to(long micros) {
         return new Span(range, floor, fromMicros, micros);
     }

@@ -1,8 +1,10 @@
 package dev.stator.storage.archive.manifest;
 
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,6 +100,58 @@ public record TableHistory(
                 List.of(),
                 List.of(),
                 clocks);
+    }
+
+    /**
+     * Returns the history for a manifest of version 1, which cannot name the gaps of wrong clocks:
+     * its spans leave them out.
+     */
+    TableHistory withGapsInSpans(long nowMicros) {
+        if (clocks.gaps().isEmpty()) {
+            return this;
+        }
+        List<Span> rest = new ArrayList<>();
+        ended.forEach(span -> rest.addAll(besidesGaps(span)));
+        List<Chain> later = new ArrayList<>();
+        for (Chain chain : chains) {
+            Span span = chain.span();
+            long from = span == null ? 0 : endOfGaps(chain.group(), span, nowMicros);
+            if (span == null || from <= span.fromMicros()) {
+                later.add(chain);
+            } else {
+                rest.addAll(besidesGaps(span.to(Math.min(span.toMicros(), from - 1))));
+                later.add(chain.with(span.from(from)));
+            }
+        }
+        return new TableHistory(
+                id, retention, highestMicros, pins, frozen, rest, later, doubts, clocks);
+    }
+
+    /** A later tenure cannot shorten a gap, so none reaches far beyond the present. */
+    private long endOfGaps(GroupId group, Span span, long nowMicros) {
+        long limit = Math.min(nowMicros, span.toMicros()) + 2 * Dating.SHORT_JUMP_MICROS;
+        return clocks.groups().stream()
+                .filter(each -> each.id().equals(group))
+                .flatMap(each -> each.refusals().stream().map(Clocks.Refusal::gap))
+                .filter(gap -> gap.fromMicros() < limit)
+                .mapToLong(gap -> Math.min(gap.toMicros(), limit))
+                .reduce(0, Math::max);
+    }
+
+    /** Returns the parts of a span that lie in no gap, and its spared pins. */
+    private List<Span> besidesGaps(Span span) {
+        List<Span> rest = new ArrayList<>();
+        long next = span.fromMicros();
+        for (Gap gap : joined(new ArrayList<>(clocks.gaps()))) {
+            rest.add(span.from(next).to(Math.min(span.toMicros(), gap.fromMicros() - 1)));
+            next = Math.max(next, gap.toMicros());
+        }
+        rest.add(span.from(next));
+        clocks.sparedPins().stream()
+                .filter(span::contains)
+                .forEach(pin -> rest.add(span.from(pin).to(pin)));
+        rest.removeIf(Span::isEmpty);
+        return rest;
     }
 
     public boolean isInDoubt(Span span) {

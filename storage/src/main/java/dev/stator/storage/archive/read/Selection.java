@@ -97,7 +97,7 @@ record Selection(
                                 .orElse(Long.MAX_VALUE);
                 ranks.put(slice.getKey(), new Ranks(floor.getAsLong(), ceiling));
             } else if (!grows || isPassed(spans, micros)) {
-                throw new NotRestorableException("no window of " + id + " has " + moment);
+                throw inNoWindow(table, micros, moment);
             }
         }
         if (ranks.size() < slices.size()) {
@@ -105,9 +105,7 @@ record Selection(
                     "the window of " + id + " has not reached " + moment, true);
         }
         if (table.clocks().refuses(micros)) {
-            throw new NotRestorableException(
-                    "no window of %s has %s: %s"
-                            .formatted(id, moment, ArchivedMoments.WRONG_CLOCK));
+            throw inNoWindow(table, micros, moment);
         }
         return new Selection(
                 id,
@@ -116,6 +114,12 @@ record Selection(
                 table.clocks().corrections().stream()
                         .filter(each -> each.appliesAt(micros))
                         .toList());
+    }
+
+    private static NotRestorableException inNoWindow(
+            TableHistory table, long micros, String moment) {
+        String cause = table.clocks().refuses(micros) ? ": " + ArchivedMoments.WRONG_CLOCK : "";
+        return new NotRestorableException("no window of " + table.id() + " has " + moment + cause);
     }
 
     /** Returns whether the newest span of a slice begins after the moment. */

@@ -267,6 +267,25 @@ class WrongClocksTest {
         assertThat(archive.drain().moments().lostPins()).containsKey(pin);
     }
 
+    @Test
+    void belowTheLevelANewTenureKeepsTheGapAndTheBackupInIt() throws IOException {
+        archive.level = FeatureLevel.ARCHIVE;
+        long before = fold(log.put(1, "a"));
+        archive.nowMicros += 20 * SECOND;
+        Pin pin = pin(fold());
+        archive.nowMicros += 5 * SECOND;
+        fold();
+        fold(putOffBy(-15 * SECOND, 2, "late"));
+        archive.nowMicros += 5 * SECOND;
+        long after = fold();
+        archive.succeed();
+        assertThat(archive.drain().windowOf(log.table).orElseThrow())
+                .matches(window -> !window.contains(pin.micros() + SECOND));
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+        assertThat(log.textsAt(after)).containsExactly("a", "late");
+    }
+
     /** Leaves a manifest of version 1, whose window has gone on over writes that are ahead. */
     private Pin liftBelowTheLevel() {
         archive.level = FeatureLevel.ARCHIVE;
