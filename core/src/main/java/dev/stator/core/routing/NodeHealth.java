@@ -3,6 +3,7 @@ package dev.stator.core.routing;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Which nodes did not answer lately, in one role. Such a node comes last for a while; then a single
@@ -10,7 +11,12 @@ import java.util.Map;
  * a while its time, not all of them.
  */
 final class NodeHealth {
+    private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final long suspicionNanos;
+
+    /** When each node has last served a page late. Never iterated. */
+    private final Map<NodeId, Long> latePageNanos = new HashMap<>();
 
     /** Never iterated. */
     private final Map<NodeId, Suspicion> suspects = new HashMap<>();
@@ -35,6 +41,16 @@ final class NodeHealth {
         Suspicion before = suspects.get(node);
         long since = before == null ? nowNanos : before.sinceNanos();
         suspects.put(node, new Suspicion(since, nowNanos + suspicionNanos));
+    }
+
+    void servedPageLate(NodeId node, long nowNanos) {
+        latePageNanos.put(node, nowNanos);
+    }
+
+    /** Whether the node has lately served pages late, which a node that hangs does not. */
+    boolean hasBacklog(NodeId node, long nowNanos) {
+        Long lateNanos = latePageNanos.get(node);
+        return lateNanos != null && nowNanos - lateNanos < BACKLOG_NANOS;
     }
 
     /** How long the node has not answered, whenever it was asked. */

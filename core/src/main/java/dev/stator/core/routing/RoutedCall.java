@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Every round is one use of the directory. A replica that certainly did nothing is followed by
  * another one until the deadline. A write whose outcome is not known is never sent again: it could
  * be done twice. A read that takes long is sent again, and the first answer that serves it counts.
+ * A page that waits in one node's backlog is not added to another backlog.
  *
  * <p>A call for a client carries the client's deadline, may be refused by an overloaded node, and
  * retries within the {@link RetryBudget}. Other calls finish what was begun, and do none of that.
@@ -81,6 +82,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     /** The identifiers of reads that took too long, and whose answers are still welcome. */
     private @Nullable List<Long> lateCallIds;
+
+    /** The node that was last asked for this page in vain, while its answer may still come. */
+    private @Nullable NodeId pageAt;
 
     RoutedCall(
             RouterCore core,
@@ -162,6 +166,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
             return;
         }
         asked.add(target);
+        if (waitsInBacklog() && core.storageHealth().hasBacklog(target, core.nowNanos())) {
+            callNext(current);
+            return;
+        }
         inFlight = true;
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
         Waiter waiter = client == null ? Waiter.NONE : client.at(core.nowNanos());
@@ -170,6 +178,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
                         core.self(),
                         Address.storage(target),
                         new PartitionCall(callId, current.group(), within(current), waiter)));
+    }
+
+    private boolean waitsInBacklog() {
+        return pageAt != null && core.storageHealth().hasBacklog(pageAt, core.nowNanos());
     }
 
     /** A replica that has less of a range than the route says has to know that, and to tell. */
@@ -328,6 +340,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
             lateCallIds = new ArrayList<>();
         }
         lateCallIds.add(callId);
+        pageAt = request instanceof PartitionRequest.Range ? node : null;
         core.awaitLate(callId, node, new LateRead(askedBy));
     }
 
@@ -342,6 +355,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
         @Override
         public void answered(NodeId from, PartitionResponse response) {
             core.storageHealth().answered(from);
+            pageAt = null;
+            if (response instanceof PartitionResponse.Page) {
+                core.storageHealth().servedPageLate(from, core.nowNanos());
+            }
             if (response instanceof PartitionResponse.Served served) {
                 served(served, askedBy);
             } else if (response instanceof PartitionResponse.OverCap over) {
@@ -352,7 +369,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
 
         @Override
-        public void unanswered(NodeId node, boolean certainlyLost) {}
+        public void unanswered(NodeId node, boolean certainlyLost) {
+            pageAt = null;
+        }
     }
 
     /** Only a write can have such an outcome; a read is asked again elsewhere. */
@@ -368,7 +387,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (client != null && busy == null && lateCallIds == null) {
             client.awaitLeader();
         }
-        core.backOff(waits++, this::retry);
+        core.backOff(waitsInBacklog() ? Integer.MAX_VALUE : waits, this::retry);
+        waits++;
     }
 
     private void retry() {
@@ -402,7 +422,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (isWrite() && inFlight) {
             fail(Failures.OUTCOME_UNKNOWN, false);
         } else {
-            fail(Failures.noReplica(lastReason), true);
+            fail(waitsInBacklog() ? Overload.NODE.error() : Failures.noReplica(lastReason), true);
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,6 +41,18 @@ class OverloadTest {
             new PartitionRequest.Get(KEY, true, Optional.empty());
     private static final PartitionResponse WRITTEN =
             new PartitionResponse.Written(Optional.empty(), Optional.empty(), 0, 0);
+    private static final PartitionRequest<?> SCAN =
+            new PartitionRequest.Range(
+                    KeyRange.ALL,
+                    true,
+                    true,
+                    Optional.empty(),
+                    Optional.empty(),
+                    new PartitionRequest.PageBounds(10, 1_000),
+                    false,
+                    List.of());
+    private static final PartitionResponse PAGE =
+            new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
     private static final End DONE = new End.Answered(LittleCluster.DONE);
 
     private final LittleCluster cluster = new LittleCluster();
@@ -145,6 +158,47 @@ class OverloadTest {
         cluster.settle();
 
         assertThat(client.end()).isEqualTo(DONE);
+    }
+
+    private void serveAPageLate() {
+        start(SCAN);
+        cluster.advance(700);
+        serve(PAGE);
+        cluster.settle();
+        queue.clear();
+    }
+
+    @Test
+    void aPageJoinsABacklogOnceAndIsRefusedForOverload() {
+        Client client = start(SCAN);
+        queue.clear();
+        serveAPageLate();
+        cluster.advance(4_500);
+
+        assertThat(queue).hasSizeLessThanOrEqualTo(1);
+        assertThat(client.error()).isEqualTo(Overload.NODE.error());
+    }
+
+    @Test
+    void aPageThatHasLeftABacklogIsSentAgain() {
+        serveAPageLate();
+        start(SCAN);
+        cluster.advance(1_200);
+        serve(new PartitionResponse.Unavailable("the partition was split during the read"));
+        assertThat(queue).isEmpty();
+        cluster.advance(1_200);
+        assertThat(queue).hasSize(1);
+
+        cluster.disconnect(NODE_B);
+        cluster.advance(1_200);
+        assertThat(queue).hasSize(2);
+    }
+
+    @Test
+    void aNodeThatServesNoPageIsNotTakenForOverloaded() {
+        Client client = start(SCAN);
+        cluster.advance(5_200);
+        assertThat(client.error().message()).startsWith("No replica");
     }
 
     @Test

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
  * while its scans take long. The partitions bound how many scans wait.
  *
  * <p>The scans that their lanes let pass get the threads through a {@link FairQueue}, by account
- * and by the time that they take. No account gets the last thread.
+ * and by the time that they take. No account gets the last thread. Within an account, the slow
+ * lanes together keep one thread, or every other turn; beyond that the quick lanes go first.
  *
  * <p>For any thread.
  */
@@ -54,8 +55,12 @@ final class ScanLanes {
     private final class Account {
         private final FairQueue<Account>.Flow flow = turns.newFlow(this, 1);
 
-        /** The scans that their lanes have let pass, and that wait for a thread. */
-        private final Queue<Scan> passed = new ArrayDeque<>();
+        // The scans that their lanes have let pass, and that wait for a thread.
+        private final Queue<Scan> quick = new ArrayDeque<>();
+        private final Queue<Scan> slow = new ArrayDeque<>();
+
+        private int runningSlow;
+        private boolean lastWasSlow;
 
         private int scans;
         private int running;
@@ -67,12 +72,18 @@ final class ScanLanes {
         /**
          * A scan is expected to take as long as the last one, or an account would begin several.
          */
-        void begin() {
+        Scan begin() {
+            lastWasSlow =
+                    !slow.isEmpty() && (quick.isEmpty() || (runningSlow == 0 && !lastWasSlow));
+            Scan scan = (lastWasSlow ? slow : quick).remove();
+            runningSlow += lastWasSlow ? 1 : 0;
             running++;
             prepay(running * lastTookNanos);
+            return scan;
         }
 
-        void end(long tookNanos) {
+        void end(boolean wasSlow, long tookNanos) {
+            runningSlow -= wasSlow ? 1 : 0;
             running--;
             scans--;
             lastTookNanos = tookNanos;
@@ -87,7 +98,7 @@ final class ScanLanes {
         }
 
         void tellQueue() {
-            flow.setReady(!passed.isEmpty() && running < threads.all() - 1);
+            flow.setReady(!(quick.isEmpty() && slow.isEmpty()) && running < threads.all() - 1);
         }
     }
 
@@ -117,7 +128,7 @@ final class ScanLanes {
         while (lane.passed < passedMax && !lane.waiting.isEmpty()) {
             Scan scan = lane.waiting.remove();
             lane.passed++;
-            scan.account().passed.add(scan);
+            (lane.lastTookLong ? scan.account().slow : scan.account().quick).add(scan);
             scan.account().tellQueue();
         }
         while (!stopped && running < threads.all()) {
@@ -125,25 +136,25 @@ final class ScanLanes {
             if (account == null) {
                 return;
             }
-            Scan scan = account.passed.remove();
+            Scan scan = account.begin();
+            boolean isSlow = account.lastWasSlow;
             running++;
-            account.begin();
-            executor.execute(() -> run(scan));
+            executor.execute(() -> run(scan, isSlow));
         }
     }
 
-    private void run(Scan scan) {
+    private void run(Scan scan, boolean isSlow) {
         long beganNanos = clock.getAsLong();
         try {
             scan.work().run();
         } finally {
-            ended(scan, clock.getAsLong() - beganNanos);
+            ended(scan, isSlow, clock.getAsLong() - beganNanos);
         }
     }
 
-    private synchronized void ended(Scan scan, long tookNanos) {
+    private synchronized void ended(Scan scan, boolean wasSlow, long tookNanos) {
         running--;
-        scan.account().end(Math.max(tookNanos, 0));
+        scan.account().end(wasSlow, Math.max(tookNanos, 0));
         Lane lane = scan.lane();
         lane.passed--;
         lane.lastTookLong = tookNanos >= LONG_SCAN_NANOS;

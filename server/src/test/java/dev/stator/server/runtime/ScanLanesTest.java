@@ -62,6 +62,39 @@ class ScanLanesTest {
         assertThat(started).hasSize(2);
     }
 
+    /** Returns once each of twenty tables has had a long scan, and has more waiting. */
+    private void scanManyTablesSlowly() {
+        for (int i = 0; i < 200; i++) {
+            scan(i % 20, "long", ScanLanes.LONG_SCAN_NANOS);
+        }
+        run(50);
+        done.clear();
+    }
+
+    private void run(int scans) {
+        for (int i = 0; i < scans; i++) {
+            started.remove().run();
+        }
+    }
+
+    @Test
+    void aQuickTableDoesNotWaitForARoundOfTheSlowOnes() {
+        scanManyTablesSlowly();
+        scan(20, "short", 0);
+        run(4);
+        assertThat(done).contains("short");
+    }
+
+    @Test
+    void quickTablesDoNotStarveTheSlowOnes() {
+        scanManyTablesSlowly();
+        for (int i = 0; i < 200; i++) {
+            scan(20 + i % 20, "short", 0);
+        }
+        run(60);
+        assertThat(done).filteredOn("long"::equals).hasSizeGreaterThan(15);
+    }
+
     @Test
     void anAccountWithManyTablesLeavesAThreadToOthers() {
         for (int table = 0; table < 50; table++) {
