@@ -113,14 +113,17 @@ class ReportedOutageTest {
         }
     }
 
-    private void freeze(String... names) throws Exception {
+    /** Returns when the last of the nodes was frozen. */
+    private long freeze(String... names) throws Exception {
         for (String name : names) {
             cluster.hang(name);
         }
+        long frozenNanos = System.nanoTime();
         letPass(10);
         for (String name : names) {
             cluster.goOn(name);
         }
+        return frozenNanos;
     }
 
     private void assertAgrees(String name, Executable fault) throws Throwable {
@@ -155,10 +158,10 @@ class ReportedOutageTest {
         assertAgrees("no node", () -> kill("alpha", "beta", "gamma"));
 
         double before = reportedSeconds();
-        long beganNanos = System.nanoTime();
-        freeze("alpha", "gamma");
-        awaitReady();
+        long beganNanos = freeze("alpha", "gamma");
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(this::writes);
         double seen = (System.nanoTime() - beganNanos) / 1e9;
+        awaitReady();
         assertThat(reportedSeconds() - before).as("without clients").isCloseTo(seen, within(2.0));
     }
 
