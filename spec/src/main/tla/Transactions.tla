@@ -55,6 +55,7 @@ VARIABLES
     timestamp,  \* by item: of the last write, or of the last transaction that checked it
     mark,       \* by item: the transaction that has prepared it, or NONE
     maxDelete,  \* by partition: the latest timestamp of what left no item behind
+    highest,    \* by partition: no item has a later timestamp
     \* ---- the ledger
     ledger,     \* by transaction: NONE, "BEGUN", "COMMITTED" or "CANCELED"
     stamp,      \* by transaction: its timestamp
@@ -67,7 +68,7 @@ VARIABLES
     seen,       \* by transaction and item: the image that it was evaluated on, while it is prepared
     history     \* by item: what took effect on it, in order: [by, time, seen, made]
 
-items == <<image, timestamp, mark, maxDelete>>
+items == <<image, timestamp, mark, maxDelete, highest>>
 vars == <<items, ledger, stamp, finished, prepared, reads, seen, history>>
 
 Init ==
@@ -75,6 +76,7 @@ Init ==
     /\ timestamp = [i \in Item |-> 0]
     /\ mark = [i \in Item |-> NONE]
     /\ maxDelete = [p \in {Partition(i) : i \in Item} |-> 0]
+    /\ highest = [p \in {Partition(i) : i \in Item} |-> 0]
     /\ ledger = [t \in Transaction |-> NONE]
     /\ stamp = [t \in Transaction |-> 0]
     /\ finished = {}
@@ -98,6 +100,9 @@ MovesTime(action) == TRUE
 (* What leaves no item behind raises the time of deletes, since nothing else could remember it.  *)
 MaxDeleteAfter(i, action, time) == Max(maxDelete[Partition(i)], time)
 
+(* Whatever leaves an item behind raises the partition's highest timestamp.                      *)
+RaisesHighest(by) == TRUE
+
 (* An item is now what `by' made of it at that time.                                             *)
 TakesEffect(i, by, action, time, evaluatedOn) ==
     LET made == CASE action = "PUT" -> by
@@ -110,6 +115,9 @@ TakesEffect(i, by, action, time, evaluatedOn) ==
         /\ maxDelete' = IF made = ABSENT
                         THEN [maxDelete EXCEPT ![Partition(i)] = MaxDeleteAfter(i, action, time)]
                         ELSE maxDelete
+        /\ highest' = IF made # ABSENT /\ RaisesHighest(by)
+                      THEN [highest EXCEPT ![Partition(i)] = Max(@, time)]
+                      ELSE highest
         /\ history' = [history EXCEPT ![i] = Append(@,
                [by |-> by, time |-> time, seen |-> evaluatedOn, made |-> made])]
 
@@ -126,7 +134,7 @@ OnPrepare(t, i) ==
     /\ mark' = [mark EXCEPT ![i] = t]
     /\ seen' = [seen EXCEPT ![t][i] = image[i]]
     /\ prepared' = IF ledger[t] = "BEGUN" THEN prepared \cup {<<t, i>>} ELSE prepared
-    /\ UNCHANGED <<image, timestamp, maxDelete, ledger, stamp, finished, reads, history>>
+    /\ UNCHANGED <<image, timestamp, maxDelete, highest, ledger, stamp, finished, reads, history>>
 
 (* Whether an item is still the transaction's to change.  A Commit or Cancel that comes again    *)
 (* finds that it is not, does nothing, and is told so: that is as good an answer as the first.   *)
@@ -149,19 +157,24 @@ OnCancel(t, i) ==
     /\ mark[i] = t
     /\ mark' = [mark EXCEPT ![i] = NONE]
     /\ seen' = [seen EXCEPT ![t][i] = ABSENT]
-    /\ UNCHANGED <<image, timestamp, maxDelete, ledger, stamp, finished, prepared, reads, history>>
+    /\ UNCHANGED <<image, timestamp, maxDelete, highest>>
+    /\ UNCHANGED <<ledger, stamp, finished, prepared, reads, history>>
 
 (* A write of one item is refused where there is a mark, and is later than all before it.  A     *)
-(* delete of what is not there is no write.                                                      *)
+(* leader that has read the item goes by its timestamp, and logs no delete of what is not there. *)
+(* A blind write knows nothing of the item, and goes by the partition's highest timestamp.       *)
 MayPass(i) == mark[i] = NONE
 
 Earliest(i) == 1 + Max(timestamp[i], maxDelete[Partition(i)])
 
+EarliestUnread(i) == 1 + Max(highest[Partition(i)], maxDelete[Partition(i)])
+
 Write(w, i, time) ==
     /\ \A j \in Item : \A n \in 1..Len(history[j]) : history[j][n].by # w
     /\ MayPass(i)
-    /\ SingleAction(w) = "DELETE" => image[i] # ABSENT
-    /\ time >= Earliest(i)
+    /\ \/ /\ SingleAction(w) = "DELETE" => image[i] # ABSENT
+          /\ time >= Earliest(i)
+       \/ time >= EarliestUnread(i)
     /\ TakesEffect(i, w, SingleAction(w), time, image[i])
     /\ UNCHANGED <<mark, ledger, stamp, finished, prepared, reads, seen>>
 

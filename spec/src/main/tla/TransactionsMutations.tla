@@ -18,6 +18,12 @@ WritesPassByMarks(i) == TRUE
 (* Earliest: a single write goes by its clock alone.                                             *)
 WritesGoByTheClock(i) == 1
 
+(* EarliestUnread: so does a blind one, but for deletes.                                         *)
+BlindWritesGoByTheClock(i) == 1 + maxDelete[Partition(i)]
+
+(* RaisesHighest: the highest timestamp is that of single writes.                                *)
+TransactionsLeaveTheHighest(by) == by \in SingleWrite
+
 (* MovesTime: what was only checked keeps its time.                                              *)
 ChecksLeaveNoTime(action) == action # "CHECK"
 

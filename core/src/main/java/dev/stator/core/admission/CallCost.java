@@ -33,6 +33,13 @@ public final class CallCost {
     public static long of(PartitionRequest<?> request, int wireBytes) {
         return switch (request) {
             case PartitionRequest.Write write -> ofWrite(bytesOf(write.change(), wireBytes));
+            case PartitionRequest.WriteBatch(var writes) -> {
+                long nanos = WRITE_NANOS_PER_BYTE * wireBytes;
+                for (PartitionRequest.Write write : writes) {
+                    nanos += wireBytes == 0 ? of(write, 0) : WRITE_NANOS;
+                }
+                yield nanos;
+            }
             case PartitionRequest.Prepare prepare ->
                     WRITES_OF_A_PREPARE
                             * ofWrite(bytesOf(prepare.change().orElse(null), wireBytes));
@@ -69,6 +76,8 @@ public final class CallCost {
             case PartitionResponse.ChangesRead page ->
                     STREAM_PAGE_NANOS + READ_NANOS * page.changes().size();
             case PartitionResponse.OverCap over -> of(over.answer());
+            case PartitionResponse.BatchAnswered(var answers) ->
+                    answers.stream().mapToLong(CallCost::of).sum();
             default -> 0;
         };
     }

@@ -118,7 +118,10 @@ public final class ClientCalls {
 
         Lane laneOf(PartitionRequest<?> request) {
             return switch (request) {
-                case PartitionRequest.Write _, PartitionRequest.Prepare _ -> writes;
+                case PartitionRequest.Write _,
+                        PartitionRequest.WriteBatch _,
+                        PartitionRequest.Prepare _ ->
+                        writes;
                 case PartitionRequest.Range _, PartitionRequest.ReadChanges _ -> pages;
                 default -> gets;
             };

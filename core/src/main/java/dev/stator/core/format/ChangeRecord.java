@@ -68,6 +68,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     Command.RecordsTrimmed _,
                     Command.RecordsInLog _,
                     Command.Scrubbed _,
+                    Command.TimestampsBounded _,
                     Command.SplitOff _,
                     Command.SplitDeclined _,
                     Command.IndexChanges _ ->

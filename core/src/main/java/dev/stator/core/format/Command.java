@@ -209,6 +209,9 @@ public sealed interface Command {
      */
     record Scrubbed(ScrubState state) implements Command {}
 
+    /** No item has a later timestamp. From here on the partition's state keeps that bound. */
+    record TimestampsBounded(long micros) implements Command {}
+
     /** The new state of one item. */
     sealed interface Change {
         PlacementKey key();

@@ -47,6 +47,7 @@ import java.util.SequencedMap;
  * split-declined := child(varint)                                     kind 13
  * records-in-log := nothing                                           kind 14
  * scrubbed := see ScrubState                                          kind 15
+ * timestamps-bounded := timestamp(8)                                  kind 16
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -80,6 +81,7 @@ public final class CommandCodec {
     private static final int KIND_SPLIT_DECLINED = 13;
     private static final int KIND_RECORDS_IN_LOG = 14;
     private static final int KIND_SCRUBBED = 15;
+    private static final int KIND_TIMESTAMPS_BOUNDED = 16;
 
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
@@ -128,6 +130,11 @@ public final class CommandCodec {
             case Command.Scrubbed(ScrubState state) -> {
                 BinaryWriter writer = start(KIND_SCRUBBED, MARK_BYTES);
                 state.write(writer);
+                yield writer.toByteArray();
+            }
+            case Command.TimestampsBounded(long micros) -> {
+                BinaryWriter writer = start(KIND_TIMESTAMPS_BOUNDED, 2 * HEADER_BYTES);
+                writer.writeFixed64(micros);
                 yield writer.toByteArray();
             }
             case Command.SplitOff split -> {
@@ -377,8 +384,11 @@ public final class CommandCodec {
         return command;
     }
 
-    /** Returns an encoded command with a dating behind it. */
+    /** Returns an encoded command with its dating, if it has one, behind it. */
     public static byte[] dated(byte[] command, Dating dating) {
+        if (!dating.isPresent()) {
+            return command;
+        }
         BinaryWriter writer = new BinaryWriter(command.length + MARK_BYTES);
         writer.writeRaw(command);
         dating.write(writer);
@@ -409,6 +419,7 @@ public final class CommandCodec {
                     new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
             case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
             case KIND_SCRUBBED -> new Command.Scrubbed(ScrubState.read(reader));
+            case KIND_TIMESTAMPS_BOUNDED -> new Command.TimestampsBounded(reader.readFixed64());
             case KIND_INDEX_CHANGES ->
                     new Command.IndexChanges(
                             new GroupId(reader.readVarint()),

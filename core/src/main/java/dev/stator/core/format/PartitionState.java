@@ -21,12 +21,13 @@ import java.util.Optional;
  *     the same with (0 | 1 configuration), and then a SplitHistory                      version 4
  *     the same, and then rows-to-lsn(varint)                                          version 5
  *     the same, and then a ScrubState                                                 version 6
+ *     the same, and then timestamp-bound(8)                                           version 7
  * </pre>
  *
  * Each version is written only where the one before would not do: version 2 for tables with global
  * secondary indexes, and for such indexes; version 3 for groups whose members were changed; version
  * 4 for partitions that were asked to split; version 5 where change records are read from the log;
- * version 6 once a scrub has begun.
+ * version 6 once a scrub has begun; version 7 once the timestamps are bounded.
  *
  * @param appliedBallot of the entry at the applied position; with the LSN it names the entry
  * @param maxDeleteMicros the latest timestamp of a delete in the partition, in microseconds since
@@ -34,6 +35,8 @@ import java.util.Optional;
  *     no more (ATC'23, section 3.3).
  * @param records what the group keeps besides items
  * @param configuration in force at the applied position; none where the group has its first members
+ * @param timestampBoundMicros no item has a later timestamp; {@link #UNBOUNDED} until the log has a
+ *     {@link Command.TimestampsBounded}
  */
 public record PartitionState(
         Ballot appliedBallot,
@@ -41,27 +44,38 @@ public record PartitionState(
         Records records,
         Optional<Configuration> configuration,
         SplitHistory splits,
-        ScrubState scrub) {
+        ScrubState scrub,
+        long timestampBoundMicros) {
+    public static final long UNBOUNDED = Long.MAX_VALUE;
+
     private static final int VERSION = 1;
     private static final int VERSION_WITH_RECORDS = 2;
     private static final int VERSION_WITH_CONFIGURATION = 3;
     private static final int VERSION_WITH_SPLITS = 4;
     private static final int VERSION_WITH_RECORDS_IN_LOG = 5;
     private static final int VERSION_WITH_SCRUB = 6;
+    private static final int VERSION_WITH_BOUND = 7;
 
     private static final int ENCODED_BYTES = 1 + 4 * Long.BYTES;
 
     /** Of a replica that has applied nothing. */
     public static final PartitionState INITIAL = new PartitionState(Ballot.NONE, 0);
 
-    /** The state of a group that was never scrubbed. */
+    /** The state of a group that was never scrubbed, and has no bound on its timestamps. */
     public PartitionState(
             Ballot appliedBallot,
             long maxDeleteMicros,
             Records records,
             Optional<Configuration> configuration,
             SplitHistory splits) {
-        this(appliedBallot, maxDeleteMicros, records, configuration, splits, ScrubState.NONE);
+        this(
+                appliedBallot,
+                maxDeleteMicros,
+                records,
+                configuration,
+                splits,
+                ScrubState.NONE,
+                UNBOUNDED);
     }
 
     /** Of a group that has items only. */
@@ -155,10 +169,16 @@ public record PartitionState(
         if (version >= VERSION_WITH_SCRUB) {
             scrub.write(writer);
         }
+        if (version >= VERSION_WITH_BOUND) {
+            writer.writeFixed64(timestampBoundMicros);
+        }
         return writer.toByteArray();
     }
 
     private int version() {
+        if (timestampBoundMicros != UNBOUNDED) {
+            return VERSION_WITH_BOUND;
+        }
         if (!scrub.equals(ScrubState.NONE)) {
             return VERSION_WITH_SCRUB;
         }
@@ -186,7 +206,7 @@ public record PartitionState(
         }
         BinaryReader reader = new BinaryReader(bytes);
         int version = reader.readByte();
-        if (version < VERSION || version > VERSION_WITH_SCRUB) {
+        if (version < VERSION || version > VERSION_WITH_BOUND) {
             throw new MalformedEncodingException(
                     "unknown version of a replica's state: " + version);
         }
@@ -213,9 +233,10 @@ public record PartitionState(
         }
         ScrubState scrub =
                 version >= VERSION_WITH_SCRUB ? ScrubState.read(reader) : ScrubState.NONE;
+        long boundMicros = version >= VERSION_WITH_BOUND ? reader.readFixed64() : UNBOUNDED;
         reader.expectEnd();
         return new PartitionState(
-                appliedBallot, maxDeleteMicros, records, configuration, splits, scrub);
+                appliedBallot, maxDeleteMicros, records, configuration, splits, scrub, boundMicros);
     }
 
     private static void write(BinaryWriter writer, Ballot ballot) {

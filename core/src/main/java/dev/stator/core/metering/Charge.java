@@ -77,6 +77,8 @@ public record Charge(Access access, double units, List<IndexUnits> indexes) {
                             ? FREE
                             : ofTable(0, sizeOf(write.change()), WriteKind.STANDARD);
             case PartitionRequest.Prepare prepare -> leastOfPrepare(prepare.change());
+            // Each write of a batch is charged by itself.
+            case PartitionRequest.WriteBatch _ -> FREE;
             case PartitionRequest.Finish _,
                     PartitionRequest.Expire _,
                     PartitionRequest.ReadChanges _,

@@ -40,12 +40,21 @@ final class CommittedItems implements ItemCache.Owner {
      * from within the call where the item is in memory.
      */
     void read(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
-        Bytes cacheKey = Bytes.wrap(key);
-        ItemCache.Image known = cache.find(this, cacheKey);
-        if (known != null) {
+        ItemCache.Image known = remembered(key);
+        if (known == null) {
+            readStore(key, then, damaged);
+        } else {
             then.accept(known.value());
-            return;
         }
+    }
+
+    /** Returns an item until the next call, or null if the store has its last write. */
+    ItemCache.@Nullable Image remembered(byte[] key) {
+        return cache.find(this, Bytes.wrap(key));
+    }
+
+    /** Reads an item that is not {@linkplain #remembered remembered}. */
+    void readStore(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
         long lsn = committedLsn;
         int healingsBefore = healings;
         host.read(
@@ -56,7 +65,7 @@ final class CommittedItems implements ItemCache.Owner {
                             && !closed
                             && healedAtLsn == 0
                             && healings == healingsBefore) {
-                        cache.loaded(this, lsn, cacheKey, value);
+                        cache.loaded(this, lsn, Bytes.wrap(key), value);
                     }
                     then.accept(value);
                 },

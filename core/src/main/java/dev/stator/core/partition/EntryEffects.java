@@ -35,14 +35,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param items changes of what is read one by one: items, and sizes of item collections
  * @param rows changes of all else: entries of local indexes, and what the group keeps for itself
+ * @param maxPutMicros the latest timestamp of an item that the entry writes; zero for none
  * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
  * @param tracked what else follows from a change of an item; null where nothing does
- * @param ofState the command, where it makes or declines a split or logs the scrub; else null
+ * @param ofState the command, where it makes or declines a split, logs the scrub or bounds the
+ *     timestamps; else null
  */
 record EntryEffects(
         List<StoreWrite> items,
         List<StoreWrite> rows,
         List<RangeDelete> rangeDeletes,
+        long maxPutMicros,
         long maxDeleteMicros,
         Records records,
         Command.@Nullable TrackedChange tracked,
@@ -53,13 +56,24 @@ record EntryEffects(
     /** Between two trims there are as many entries as a second brings, or less. */
     private static final long ROWS_TRIMMED_MAX = 32_768;
 
+    /** The bound in the state rises in steps of about a second, so that most entries leave it. */
+    private static final long BOUND_STEP_MICROS = 1 << 20;
+
     private EntryEffects(
             List<StoreWrite> items,
             List<StoreWrite> rows,
             List<RangeDelete> rangeDeletes,
-            long maxDeleteMicros,
+            List<Change> changes,
             Records records) {
-        this(items, rows, rangeDeletes, maxDeleteMicros, records, null, null);
+        this(
+                items,
+                rows,
+                rangeDeletes,
+                maxPutOf(changes),
+                maxDeleteOf(changes),
+                records,
+                null,
+                null);
     }
 
     /**
@@ -77,8 +91,10 @@ record EntryEffects(
     /** Most entries change nothing of it, and cost no new object. */
     PartitionState stateAfter(PartitionState before, LogEntry entry) {
         long maxDelete = Math.max(before.maxDeleteMicros(), maxDeleteMicros);
+        long bound = boundAfter(before.timestampBoundMicros());
         boolean changesMembers = entry.kind() == LogEntry.Kind.CONFIGURATION;
-        if (maxDelete == before.maxDeleteMicros()
+        if (bound == before.timestampBoundMicros()
+                && maxDelete == before.maxDeleteMicros()
                 && entry.ballot().equals(before.appliedBallot())
                 && records.equals(before.records())
                 && !changesMembers
@@ -91,7 +107,16 @@ record EntryEffects(
                 records,
                 changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration(),
                 splitsAfter(before.splits(), entry.lsn()),
-                ofState instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub());
+                ofState instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub(),
+                bound);
+    }
+
+    private long boundAfter(long before) {
+        if (before == PartitionState.UNBOUNDED
+                && ofState instanceof Command.TimestampsBounded(long micros)) {
+            return micros;
+        }
+        return maxPutMicros <= before ? before : maxPutMicros | (BOUND_STEP_MICROS - 1);
     }
 
     private SplitHistory splitsAfter(SplitHistory before, long lsn) {
@@ -127,13 +152,13 @@ record EntryEffects(
         return switch (CommandCodec.decode(encoded)) {
             case Command.Changes(List<Change> changes) -> {
                 List<StoreWrite> items = writes(partition, changes);
-                yield new EntryEffects(items, List.of(), List.of(), maxDeleteOf(changes), before);
+                yield new EntryEffects(items, List.of(), List.of(), changes, before);
             }
             case Command.RecordedChanges(List<Change> changes, var _) -> {
                 Records after = before.plus(entry.lsn(), encoded.sizeBytes());
                 List<StoreWrite> row = recordRow(group, entry, after);
                 List<StoreWrite> items = writes(partition, changes);
-                yield new EntryEffects(items, row, List.of(), maxDeleteOf(changes), after);
+                yield new EntryEffects(items, row, List.of(), changes, after);
             }
             case Command.CollectionChanges command ->
                     ofCollection(entry, command, partition, local, before);
@@ -163,7 +188,7 @@ record EntryEffects(
             case Command.TableDefined(TableCatalog catalog) ->
                     defined(group, catalog, encoded, before);
             case Command.ExpiriesChanged changed ->
-                    new EntryEffects(List.of(), rows(group, changed), List.of(), 0, before);
+                    new EntryEffects(List.of(), rows(group, changed), List.of(), List.of(), before);
             case Command.RecordsTrimmed(long upToLsn, long upToBytes) ->
                     trimmed(group, before, before.trimmed(upToLsn, upToBytes));
             case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
@@ -171,6 +196,7 @@ record EntryEffects(
                     changingState(made, SplitRows.ofParent(made, partition), before);
             case Command.SplitDeclined declined -> changingState(declined, List.of(), before);
             case Command.Scrubbed scrubbed -> changingState(scrubbed, List.of(), before);
+            case Command.TimestampsBounded bounded -> changingState(bounded, List.of(), before);
             case Command.IndexChanges(var source, var position, var changes) -> {
                 StoreWrite row =
                         new StoreWrite.Put(
@@ -181,12 +207,12 @@ record EntryEffects(
     }
 
     private static EntryEffects withoutWrites(Records after) {
-        return new EntryEffects(List.of(), List.of(), List.of(), 0, after);
+        return new EntryEffects(List.of(), List.of(), List.of(), List.of(), after);
     }
 
     private static EntryEffects changingState(
             Command command, List<StoreWrite> rows, Records before) {
-        return new EntryEffects(List.of(), rows, List.of(), 0, before, null, command);
+        return new EntryEffects(List.of(), rows, List.of(), 0, 0, before, null, command);
     }
 
     private static EntryEffects ofCollection(
@@ -204,7 +230,7 @@ record EntryEffects(
         if (command.recorded()) {
             rows.addAll(recordRow(partition.group(), entry, after));
         }
-        return new EntryEffects(items, rows, List.of(), maxDeleteOf(changes), after);
+        return new EntryEffects(items, rows, List.of(), changes, after);
     }
 
     /** Where items expire no more, it is forgotten when they would. */
@@ -215,7 +241,8 @@ record EntryEffects(
         boolean expiresNoMore = timeToLive != null && !timeToLive.enabled();
         List<RangeDelete> forgotten =
                 expiresNoMore ? List.of(new RangeDelete(StoreKey.allExpiries(group))) : List.of();
-        return new EntryEffects(List.of(), List.of(row), forgotten, 0, before.withOwnRows());
+        return new EntryEffects(
+                List.of(), List.of(row), forgotten, List.of(), before.withOwnRows());
     }
 
     /**
@@ -227,13 +254,13 @@ record EntryEffects(
         long last = Math.min(after.trimmedLsn(), after.rowsToLsn());
         if (last - first >= ROWS_TRIMMED_MAX) {
             RangeDelete gone = new RangeDelete(StoreKey.changes(group, first - 1, last));
-            return new EntryEffects(List.of(), List.of(), List.of(gone), 0, after);
+            return new EntryEffects(List.of(), List.of(), List.of(gone), List.of(), after);
         }
         List<StoreWrite> rows = new ArrayList<>();
         for (long lsn = first; lsn <= last; lsn++) {
             rows.add(new StoreWrite.Delete(StoreKey.change(group, lsn)));
         }
-        return new EntryEffects(List.of(), rows, List.of(), 0, after);
+        return new EntryEffects(List.of(), rows, List.of(), List.of(), after);
     }
 
     private EntryEffects and(StoreWrite row, long deletedMicros) {
@@ -243,6 +270,7 @@ record EntryEffects(
                 items,
                 all,
                 rangeDeletes,
+                maxPutMicros,
                 Math.max(maxDeleteMicros, deletedMicros),
                 records,
                 tracked,
@@ -263,7 +291,7 @@ record EntryEffects(
             }
         }
         return new EntryEffects(
-                items, all, rangeDeletes, maxDeleteMicros, records, change, ofState);
+                items, all, rangeDeletes, maxPutMicros, maxDeleteMicros, records, change, ofState);
     }
 
     private static List<StoreWrite> rows(GroupId group, Command.ExpiriesChanged changed) {
@@ -295,12 +323,12 @@ record EntryEffects(
     }
 
     private static EntryEffects ofRow(List<StoreWrite> items, StoreWrite row, Records before) {
-        return new EntryEffects(items, List.of(row), List.of(), 0, before.withOwnRows());
+        return new EntryEffects(items, List.of(row), List.of(), List.of(), before.withOwnRows());
     }
 
     /** Returns whether the entry makes or declines a split. */
     boolean decidesSplit() {
-        return ofState != null && !isOfScrub();
+        return ofState instanceof Command.SplitOff || ofState instanceof Command.SplitDeclined;
     }
 
     boolean isOfScrub() {
@@ -325,6 +353,16 @@ record EntryEffects(
         List<StoreWrite> all = new ArrayList<>(items);
         all.addAll(rows);
         return all;
+    }
+
+    private static long maxPutOf(List<Change> changes) {
+        long max = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            if (changes.get(i) instanceof Change.Put put) {
+                max = Math.max(max, put.item().timestampMicros());
+            }
+        }
+        return max;
     }
 
     private static long maxDeleteOf(List<Change> changes) {

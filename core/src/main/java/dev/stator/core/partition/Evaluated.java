@@ -33,6 +33,10 @@ sealed interface Evaluated {
 
     Unchanged NOTHING_THERE = new Unchanged(new Written(Optional.empty(), Optional.empty(), 0, 0));
 
+    /** The delete of an item that was not read. */
+    Changed BLIND_DELETE =
+            new Changed(null, 0, new Written(Optional.empty(), Optional.empty(), 0, 0));
+
     /** The answer to a load in a partition that clients have used. */
     Refused LATE_LOAD =
             new Refused(

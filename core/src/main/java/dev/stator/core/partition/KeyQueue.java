@@ -29,6 +29,7 @@ final class KeyQueue {
     private boolean abandoned;
     private @Nullable StoredItem image;
     private @Nullable PendingWrite newest;
+    private long unreadBoundMicros = Long.MIN_VALUE;
 
     /** A write that waits for the item to be read. */
     record Waiting(Caller caller, OnItem<?> request) {}
@@ -65,6 +66,11 @@ final class KeyQueue {
         return waiting.size();
     }
 
+    /** Returns the write that has waited longest. */
+    Waiting firstWaiting() {
+        return waiting.element();
+    }
+
     @Nullable Waiting nextWaiting() {
         return waiting.poll();
     }
@@ -74,6 +80,26 @@ final class KeyQueue {
         Invariants.check(reading, "an item was read twice");
         reading = false;
         image = stored;
+    }
+
+    /**
+     * Goes on as if there were no item, for a blind write.
+     *
+     * @param boundMicros the item has no later timestamp
+     */
+    void skipRead(long boundMicros) {
+        read(null);
+        unreadBoundMicros = boundMicros;
+    }
+
+    /** Returns whether the {@link #image} only stands for an item that was not read. */
+    boolean isUnread() {
+        return unreadBoundMicros != Long.MIN_VALUE;
+    }
+
+    /** Returns a time that the item's timestamp does not exceed. */
+    long timestampBoundMicros() {
+        return image == null ? unreadBoundMicros : image.timestampMicros();
     }
 
     /** The newest image. */
@@ -100,6 +126,7 @@ final class KeyQueue {
 
     /** The newest write changes the image. */
     void changed(@Nullable StoredItem itsImage) {
+        unreadBoundMicros = Long.MIN_VALUE;
         image = itsImage;
     }
 

@@ -81,6 +81,7 @@ public final class Partition {
     private final CommittedItems items;
     private final Writes writes;
     private final Reads reads;
+    private final TimestampBound bound;
     private final OwnCommands ownCommands;
     private final LocalIndexes local;
     private final TableRules rules;
@@ -128,12 +129,13 @@ public final class Partition {
         this.target =
                 new IndexTarget(
                         host, ownCommands, descriptor.range(), key -> host.accessed(key, true));
-        this.writes = new Writes(host, serving, items, rules, descriptor);
+        this.state = PartitionState.decode(state);
+        this.bound = new TimestampBound(host, ownCommands, this::itemKeys, this.state);
+        this.writes = new Writes(host, new Writes.Parts(serving, items, rules, bound), descriptor);
         this.reads = new Reads(host, serving, items, local, descriptor);
         this.expiry = new Expiry(descriptor, host, ownCommands, new Expiring());
         this.takenLsn = appliedLsn;
         this.changedLsn = appliedLsn;
-        this.state = PartitionState.decode(state);
         this.encodedState = this.state.encode();
         this.splitProposer =
                 new SplitProposer(
@@ -142,6 +144,10 @@ public final class Partition {
                         new SplitProposer.Parts(serving, writes, ownCommands, rules, target));
         writes.timestamps().deleted(this.state.maxDeleteMicros());
         narrow();
+    }
+
+    private StoreRange itemKeys() {
+        return StoreKey.itemsOf(descriptor.tableId(), descriptor.range());
     }
 
     private void narrow() {
@@ -216,8 +222,15 @@ public final class Partition {
             }
             case PartitionRequest.ReadChanges read -> readChanges(caller, read);
             case PartitionRequest.FindKeptChanges _ -> host.answer(caller, Refusals.NOT_HERE);
+            case PartitionRequest.WriteBatch _ ->
+                    throw new IllegalArgumentException("the host hands over each write of a batch");
             case PartitionRequest.Range range -> readRange(caller, range);
         }
+    }
+
+    /** Proposes what has waited for {@link PartitionHost#flushLater}. */
+    public void flush() {
+        writes.flush();
     }
 
     /** Whoever asks for more than the partition began with knows where that ends. */
@@ -320,6 +333,7 @@ public final class Partition {
                 narrow();
             }
         }
+        bound.committed(effects.maxPutMicros(), state);
         items.committed(entry.lsn(), effects.items());
         urgency = null;
         if (serving.leading()) {
@@ -416,6 +430,7 @@ public final class Partition {
                 lsn,
                 takenLsn);
         serving.applied(lsn);
+        bound.applied();
         items.applied(lsn);
         reads.applied(lsn);
         ownCommands.applied(lsn);

@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
@@ -34,6 +35,14 @@ public interface PartitionHost {
      *     group does not take it (not leading, or too much is in flight), and then nothing was done
      */
     OptionalLong propose(byte[] command);
+
+    /** Asks for a call of {@link Partition#flush} after the present events. */
+    default void flushLater() {}
+
+    /** Returns the feature level that is in force. */
+    default int featureLevel() {
+        return FeatureLevel.FIRST;
+    }
 
     /** What a client is told whose write was not taken. */
     default PartitionResponse notProposed() {
@@ -184,6 +193,13 @@ public interface PartitionHost {
 
     /** Stands for a waiting caller; opaque to the partition. */
     interface Caller {
+        /**
+         * Returns whether the caller's write came with others, with which it may share an entry.
+         */
+        default boolean isOfBatch() {
+            return false;
+        }
+
         /** See {@link Waiter#account}. */
         default long account() {
             return Waiter.NONE.account();

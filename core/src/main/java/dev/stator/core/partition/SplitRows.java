@@ -64,7 +64,8 @@ final class SplitRows {
                         Optional.of(
                                 new Configuration(lsn, Ballot.NONE, split.members(), List.of())),
                         SplitHistory.NONE,
-                        parent.scrub());
+                        parent.scrub(),
+                        parent.timestampBoundMicros());
         return new StoreBatch(child.value(), lsn, state.encode(), rows, List.of());
     }
 

@@ -185,6 +185,11 @@ final class TableRules {
         return streamShardLsn <= committedLsn ? streamShardLsn : appliedStreamShardLsn;
     }
 
+    /** Returns whether no index, stream or time to live follows from a change. */
+    boolean isPlain() {
+        return costs.isEmpty() && !local.exist() && !tracking.isNeeded();
+    }
+
     /** Returns the units of each index that a change concerns. */
     List<IndexUnits> indexUnits(@Nullable StoredItem before, @Nullable StoredItem after) {
         return costs.isEmpty() ? List.of() : costs.of(itemOf(before), itemOf(after));

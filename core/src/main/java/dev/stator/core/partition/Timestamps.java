@@ -61,13 +61,16 @@ final class Timestamps {
         return TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis());
     }
 
+    /** Returns whether the clock alone gives a timestamp that is later than this one. */
+    boolean hasPassed(long micros) {
+        return micros < nowMicros();
+    }
+
     /** Returns one that is later than the item's, and than that of every item that is no more. */
-    long next(@Nullable StoredItem before) {
+    long next(long itemMicros) {
         long nowMicros = nowMicros();
         long next = Math.max(nowMicros, Math.max(maxDeleteMicros, settledAt(nowMicros)) + 1);
-        if (before != null) {
-            next = Math.max(next, before.timestampMicros() + 1);
-        }
+        next = Math.max(next, itemMicros + 1);
         givenAtMicros = nowMicros;
         maxSeenMicros = Math.max(maxSeenMicros, next);
         return next;
@@ -88,9 +91,10 @@ final class Timestamps {
         return Math.max(givenAtMicros, afterMicros + 1);
     }
 
-    byte[] datedWrite(byte[] command, long timestampMicros) {
+    /** Dates the write with the last timestamp of {@link #next}. */
+    Dating datingOfWrite(long timestampMicros) {
         long micros = archivedMicros(timestampMicros);
-        return dated(command, micros, micros != timestampMicros, givenAtMicros);
+        return dating(micros, micros != timestampMicros, givenAtMicros);
     }
 
     /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
@@ -101,13 +105,13 @@ final class Timestamps {
                 && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
             transactionMicros = timestampMicros;
         }
-        return dated(command, timestampMicros, false, nowMicros);
+        return CommandCodec.dated(command, dating(timestampMicros, false, nowMicros));
     }
 
-    private byte[] dated(byte[] command, long micros, boolean differs, long nowMicros) {
+    private Dating dating(long micros, boolean differs, long nowMicros) {
         ClockJumps jumps = host.clockJumps();
         if (jumps == null) {
-            return command;
+            return Dating.NONE;
         }
         datedMicros = Math.max(datedMicros, nowMicros);
         Doubt doubt = jumps.doubtAt(nowMicros);
@@ -118,9 +122,7 @@ final class Timestamps {
                             Math.max(micros, doubt.toMicros()),
                             false);
         }
-        return differs || !doubt.isEmpty()
-                ? CommandCodec.dated(command, new Dating(micros, doubt))
-                : command;
+        return differs || !doubt.isEmpty() ? new Dating(micros, doubt) : Dating.NONE;
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.Command.CollectionEffect;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
 import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
@@ -47,6 +48,12 @@ import org.jspecify.annotations.Nullable;
  * both proposed. The log keeps the order of proposals, and a leader's entry is taken only on top of
  * the leader's own prefix; so every entry was evaluated on exactly the log below it.
  *
+ * <p>A blind write does not read an item that only the store knows, while the clock is above the
+ * {@link TimestampBound}. It so gets the timestamp that it would get after a read.
+ *
+ * <p>The writes of batches are evaluated at the next {@link #flush}, and share an entry there.
+ * Their keys count as being read until then.
+ *
  * <p>Where the table has local secondary indexes, a write is evaluated on the size of its item
  * collection as well, see {@link CollectionSizes}.
  *
@@ -71,9 +78,16 @@ final class Writes {
     private final PreparedItems prepared = new PreparedItems();
     private final Timestamps timestamps;
     private final long tableId;
+    private final TimestampBound bound;
 
     private final SequencedMap<PlacementKey, KeyQueue> keys = new LinkedHashMap<>();
     private final ArrayDeque<PendingWrite> proposed = new ArrayDeque<>();
+
+    /** The next steps of batches' writes, for the next flush. */
+    private List<Runnable> gathered = List.of();
+
+    private final SharedEntry shared = new SharedEntry();
+    private boolean isFlushing;
 
     private long lastProposedLsn;
     private long pendingBytes;
@@ -81,16 +95,15 @@ final class Writes {
     /** Writes that wait for an item, and answers that depend on a pending write. */
     private int waitingCount;
 
-    Writes(
-            PartitionHost host,
-            Serving serving,
-            CommittedItems items,
-            TableRules rules,
-            ReplicaDescriptor partition) {
+    /** The state of the partition that writes are evaluated on. */
+    record Parts(Serving serving, CommittedItems items, TableRules rules, TimestampBound bound) {}
+
+    Writes(PartitionHost host, Parts parts, ReplicaDescriptor partition) {
         this.host = host;
-        this.serving = serving;
-        this.items = items;
-        this.rules = rules;
+        this.serving = parts.serving();
+        this.items = parts.items();
+        this.rules = parts.rules();
+        this.bound = parts.bound();
         this.local = rules.local();
         this.collections = new CollectionSizes(local, items, host);
         this.timestamps = new Timestamps(host, partition.group());
@@ -152,15 +165,65 @@ final class Writes {
         if (local.exist()) {
             collections.join(opened, this::readItem, this::refuse);
         } else {
-            readItem(opened);
+            inTurn(opened, () -> readItem(opened));
         }
     }
 
+    /** Runs the next step of a key at once, or with the other writes of its batch. */
+    private void inTurn(KeyQueue queue, Runnable step) {
+        if (queue.abandoned()) {
+            return;
+        }
+        if (!queue.firstWaiting().caller().isOfBatch() || !rules.isPlain()) {
+            step.run();
+            return;
+        }
+        if (gathered.isEmpty()) {
+            gathered = new ArrayList<>();
+            host.flushLater();
+        }
+        gathered.add(step);
+    }
+
+    /** Evaluates the writes of batches that have come or were read, and proposes them together. */
+    void flush() {
+        List<Runnable> steps = gathered;
+        gathered = List.of();
+        isFlushing = true;
+        steps.forEach(Runnable::run);
+        isFlushing = false;
+        proposeShared();
+    }
+
     private void readItem(KeyQueue queue) {
-        items.read(
-                StoreKey.of(tableId, queue.key()),
-                value -> itemRead(queue, value),
-                () -> refuse(queue, Refusals.DAMAGED));
+        byte[] key = StoreKey.of(tableId, queue.key());
+        ItemCache.Image known = items.remembered(key);
+        if (known != null) {
+            itemRead(queue, known.value());
+        } else if (!wroteBlindly(queue)) {
+            items.readStore(
+                    key,
+                    value -> inTurn(queue, () -> itemRead(queue, value)),
+                    () -> refuse(queue, Refusals.DAMAGED));
+        }
+    }
+
+    /** Later writes of the key need the item if this one is refused, so it must be the only one. */
+    private boolean wroteBlindly(KeyQueue queue) {
+        if (queue.waitingCount() != 1
+                || !(queue.firstWaiting().request() instanceof Write write && write.blind())
+                || !rules.isPlain()) {
+            return false;
+        }
+        if (!timestamps.hasPassed(bound.ofStoredItems())) {
+            if (serving.servesAll()) {
+                bound.missed();
+            }
+            return false;
+        }
+        queue.skipRead(bound.ofStoredItems());
+        evaluateWaiting(queue);
+        return true;
     }
 
     /** Nothing is under way for the key any more. */
@@ -173,22 +236,23 @@ final class Writes {
     }
 
     private void itemRead(KeyQueue queue, @Nullable StoreValue value) {
-        if (queue.abandoned()) {
-            return;
-        }
         try {
             queue.read(value == null ? null : StoredItem.parse(value));
         } catch (MalformedEncodingException e) {
             // A write that does not look into the item can replace it.
             queue.read(StoredItem.unparsed(Objects.requireNonNull(value)));
         }
+        evaluateWaiting(queue);
+    }
+
+    private void evaluateWaiting(KeyQueue queue) {
         KeyQueue.Waiting next = queue.nextWaiting();
         while (next != null) {
             waitingCount--;
             evaluate(queue, next.caller(), next.request());
             next = queue.nextWaiting();
         }
-        if (queue.newest() == null) {
+        if (queue.newest() == null && !shared.endsWith(queue)) {
             close(queue);
         }
     }
@@ -227,6 +291,10 @@ final class Writes {
         }
         if (write.change() instanceof PartitionRequest.Change.Load && timestamps.hasDeleted()) {
             answerUnchanged(queue, caller, Evaluated.LATE_LOAD);
+            return;
+        }
+        if (queue.isUnread() && write.change() instanceof PartitionRequest.Change.Delete) {
+            propose(queue, caller, Evaluated.BLIND_DELETE, false);
             return;
         }
         switch (evaluated(caller, () -> Evaluated.evaluate(write, queue.image(), local))) {
@@ -384,10 +452,7 @@ final class Writes {
         if (write != null) {
             prepared.finishProposed(held, write.lsn());
             write.changesAt(timestamp);
-            changed(queue, write, image, effect);
-            if (image == null) {
-                timestamps.deleted(timestamp);
-            }
+            changed(write, image, timestamp, effect);
         }
     }
 
@@ -424,8 +489,20 @@ final class Writes {
 
     private void propose(
             KeyQueue queue, Caller caller, Evaluated.Changed changed, boolean expired) {
-        long timestamp = timestamps.next(queue.image());
+        long timestamp = timestamps.next(queue.timestampBoundMicros());
         StoredItem image = image(changed, timestamp);
+        Dating dating = timestamps.datingOfWrite(timestamp);
+        boolean isAlone = queue.newest() == null && queue.waitingCount() == 0;
+        if (isFlushing && isAlone && rules.isPlain() && !dating.isPresent()) {
+            share(
+                    new SharedEntry.Member(
+                            queue,
+                            caller,
+                            change(queue, image, timestamp),
+                            timestamp,
+                            changed.answer()));
+            return;
+        }
         Optional<CollectionEffect> effect = effect(queue, image);
         if (effect.isPresent() && isTooLarge(queue, effect.get())) {
             answerUnchanged(queue, caller, Evaluated.collectionTooLarge(queue.image()));
@@ -435,7 +512,7 @@ final class Writes {
         byte[] command =
                 rules.command(
                         change(queue, image, timestamp), queue.image(), image, effects, expired);
-        command = timestamps.datedWrite(command, timestamp);
+        command = CommandCodec.dated(command, dating);
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
@@ -450,9 +527,37 @@ final class Writes {
                                 .orElse(answer));
         if (write != null) {
             write.changesAt(timestamps.archivedMicros(timestamp));
-            changed(queue, write, image, effect);
-            if (image == null) {
-                timestamps.deleted(timestamp);
+            changed(write, image, timestamp, effect);
+        }
+    }
+
+    private void share(SharedEntry.Member member) {
+        if (!shared.hasRoomFor(member)) {
+            proposeShared();
+        }
+        shared.add(member);
+    }
+
+    private void proposeShared() {
+        List<SharedEntry.Member> members = shared.take();
+        if (members.isEmpty()) {
+            return;
+        }
+        byte[] command = SharedEntry.commandOf(members);
+        boolean isFull = isFull();
+        OptionalLong lsn = isFull ? OptionalLong.empty() : host.propose(command);
+        lsn.ifPresent(taken -> logged(taken, command));
+        for (SharedEntry.Member member : members) {
+            if (lsn.isEmpty()) {
+                close(member.queue());
+                host.answer(
+                        member.caller(), isFull ? Refusals.TOO_MANY_PENDING : host.notProposed());
+            } else {
+                PendingWrite write =
+                        pending(member.queue(), command, member.caller(), member.answer());
+                write.changesAt(member.timestampMicros());
+                StoredItem image = member.change() instanceof Change.Put put ? put.item() : null;
+                changed(write, image, member.timestampMicros(), Optional.empty());
             }
         }
     }
@@ -476,10 +581,7 @@ final class Writes {
      */
     private @Nullable PendingWrite propose(
             KeyQueue queue, Caller caller, byte[] command, Served answer) {
-        boolean full =
-                proposed.size() >= Bounds.PENDING_WRITES_MAX
-                        || pendingBytes >= Bounds.PENDING_BYTES_MAX;
-        if (full) {
+        if (isFull()) {
             host.answer(caller, Refusals.TOO_MANY_PENDING);
             return null;
         }
@@ -491,8 +593,19 @@ final class Writes {
                     answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed());
             return null;
         }
-        PendingWrite write = new PendingWrite(lsn.getAsLong(), queue, command, caller, answer);
-        add(write);
+        logged(lsn.getAsLong(), command);
+        return pending(queue, command, caller, answer);
+    }
+
+    private boolean isFull() {
+        return proposed.size() >= Bounds.PENDING_WRITES_MAX
+                || pendingBytes >= Bounds.PENDING_BYTES_MAX;
+    }
+
+    /** Adds a write of the entry that was logged last. */
+    private PendingWrite pending(KeyQueue queue, byte[] command, Caller caller, Served answer) {
+        PendingWrite write = new PendingWrite(lastProposedLsn, queue, command, caller, answer);
+        proposed.add(write);
         queue.proposed(write, queue.image());
         CollectionSizes.Collection collection = queue.collection();
         if (collection != null) {
@@ -502,11 +615,17 @@ final class Writes {
     }
 
     /** The command that was proposed changes the item, and its collection with it. */
-    private static void changed(
-            KeyQueue queue,
+    private void changed(
             PendingWrite write,
             @Nullable StoredItem image,
+            long timestampMicros,
             Optional<CollectionEffect> effect) {
+        if (image == null) {
+            timestamps.deleted(timestampMicros);
+        } else {
+            bound.proposed(timestampMicros);
+        }
+        KeyQueue queue = write.key();
         queue.changed(image);
         CollectionSizes.Collection collection = queue.collection();
         if (collection != null && effect.isPresent()) {
@@ -530,15 +649,14 @@ final class Writes {
                 && effect.collectionBytes() > host.collectionBytesMax();
     }
 
-    private void add(PendingWrite write) {
+    private void logged(long lsn, byte[] command) {
         Invariants.check(
-                write.lsn() > lastProposedLsn && write.lsn() > serving.ballotStartLsn(),
+                lsn > lastProposedLsn && lsn > serving.ballotStartLsn(),
                 "the log does not go forward",
-                write.lsn(),
+                lsn,
                 lastProposedLsn);
-        lastProposedLsn = write.lsn();
-        proposed.add(write);
-        pendingBytes += write.command().length;
+        lastProposedLsn = lsn;
+        pendingBytes += command.length;
     }
 
     /** Whether no write is proposed, or waits for its item. */
@@ -576,12 +694,14 @@ final class Writes {
                 "another command is committed than was proposed",
                 entry,
                 next.lsn());
-        proposed.remove();
         pendingBytes -= next.command().length;
-        prepared.committed(next.key().key(), next.lsn());
-        answer(next);
-        if (next.key().newest() == next) {
-            close(next.key());
+        for (; next != null && next.lsn() == entry.lsn(); next = proposed.peek()) {
+            proposed.remove();
+            prepared.committed(next.key().key(), next.lsn());
+            answer(next);
+            if (next.key().newest() == next) {
+                close(next.key());
+            }
         }
     }
 
@@ -606,6 +726,7 @@ final class Writes {
     void abandon(long committedMaxDeleteMicros) {
         List<KeyQueue> queues = new ArrayList<>(keys.values());
         keys.clear();
+        gathered = List.of();
         prepared.abandon();
         collections.abandon();
         for (PendingWrite write : proposed) {

@@ -38,6 +38,7 @@ final class LoadCall {
         if (rows.isEmpty()) {
             then.accept(call.outcome);
         }
+        WriteBatches batches = calls.batchesOf(jobs);
         for (Row row : rows) {
             PartitionRequest.Write write =
                     new PartitionRequest.Write(
@@ -47,8 +48,9 @@ final class LoadCall {
                             false,
                             false,
                             false);
-            calls.callForClient(table, row.key(), write, jobs, call::answered);
+            batches.add(calls.forClient(table, row.key(), write, jobs, call::answered));
         }
+        batches.send();
     }
 
     private void answered(Reply reply) {

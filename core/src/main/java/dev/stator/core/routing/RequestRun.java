@@ -15,12 +15,14 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToRange;
 import dev.stator.core.wire.Quotas;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
@@ -71,6 +73,9 @@ final class RequestRun implements OperationContext {
 
     private final List<Runnable> heldBack = new ArrayList<>(0);
     private boolean mayHaveWritten;
+
+    /** Not null while an operation makes the calls of a batch. */
+    private @Nullable WriteBatches batches;
 
     /** The first table that was found for the request; most requests have no other one. */
     private @Nullable TableDescriptor firstTable;
@@ -184,8 +189,9 @@ final class RequestRun implements OperationContext {
     public <R extends PartitionResponse.Served> void call(
             TableDescriptor table,
             PlacementKey key,
-            PartitionRequest<R> request,
+            PartitionRequest<R> asked,
             Consumer<Outcome<R>> then) {
+        PartitionRequest<R> request = sendable(table, asked);
         Answer<Outcome<R>> answer = new Answer<>(then);
         RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
         RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, toll, answer);
@@ -196,15 +202,45 @@ final class RequestRun implements OperationContext {
         }
     }
 
+    /** Throttling charges a write by the item's former size too. */
+    @SuppressWarnings("unchecked") // Both writes have the same type of answer.
+    private <R extends PartitionResponse.Served> PartitionRequest<R> sendable(
+            TableDescriptor table, PartitionRequest<R> request) {
+        return request instanceof PartitionRequest.Write write
+                        && write.blind()
+                        && (core.featureLevel() < FeatureLevel.BLIND_WRITES
+                                || core.throttling().modeOf(table) != ThrottlingMode.OFF)
+                ? (PartitionRequest<R>) write.notBlind()
+                : request;
+    }
+
+    @Override
+    public void together(Runnable calls) {
+        WriteBatches gathered = new WriteBatches(core, arrival.client());
+        batches = gathered;
+        try {
+            calls.run();
+        } finally {
+            batches = null;
+        }
+        gathered.send();
+    }
+
+    private void start(RoutedCall<?> call) {
+        if (batches == null) {
+            call.startForClient(arrival.client());
+        } else {
+            batches.add(call);
+        }
+    }
+
     /** Starts the call once it has its tokens. */
     private void admit(
             RoutedCall<?> call, RequestTolls.Call toll, RoutedCall.Receiver<?> receiver) {
         if (toll.isLimited()) {
-            toll.admit(
-                    () -> call.startForClient(arrival.client()),
-                    error -> receiver.failed(error, true));
+            toll.admit(() -> start(call), error -> receiver.failed(error, true));
         } else {
-            call.startForClient(arrival.client());
+            start(call);
         }
     }
 

@@ -77,6 +77,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** Null for a call of the system. */
     private @Nullable WaitingClient client;
 
+    /** The call that carries this write, until it has ended. */
+    private @Nullable Question batch;
+
     /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
     private @Nullable NodeId busy;
 
@@ -99,9 +102,18 @@ final class RoutedCall<R extends PartitionResponse.Served>
         this.receiver = receiver;
     }
 
+    TableId table() {
+        return table;
+    }
+
+    PartitionRequest<R> request() {
+        return request;
+    }
+
     /** Whether it must not be done twice. What a transaction has prepared may be ended twice. */
     private boolean isWrite() {
         return request instanceof PartitionRequest.Write
+                || request instanceof PartitionRequest.WriteBatch
                 || request instanceof PartitionRequest.Prepare;
     }
 
@@ -109,6 +121,33 @@ final class RoutedCall<R extends PartitionResponse.Served>
     void startForClient(WaitingClient waiting) {
         client = waiting;
         start();
+    }
+
+    /** Lets another call carry this write, in place of a start. */
+    void joinBatch(Question carrier) {
+        batch = carrier;
+    }
+
+    /**
+     * Takes this write's part of its batch's answer. If nothing was done, the write starts alone.
+     */
+    void answeredInBatch(
+            PartitionResponse response, PartitionRoute current, WaitingClient waiting) {
+        batch = null;
+        if (ended) {
+            return;
+        }
+        switch (response) {
+            case PartitionResponse.Served served -> served(served, current);
+            case PartitionResponse.OverCap over -> servedOverCap(over, current);
+            case PartitionResponse.Overloaded _ -> fail(Overload.NODE.error(), true);
+            case PartitionResponse.Indeterminate _ -> outcomeUnknown(current);
+            case PartitionResponse.NotLeader _,
+                    PartitionResponse.NotHere _,
+                    PartitionResponse.Moved _,
+                    PartitionResponse.Unavailable _ ->
+                    startForClient(waiting);
+        }
     }
 
     void start() {
@@ -409,9 +448,11 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
     }
 
-    private void fail(ApiError error, boolean nothingDone) {
-        end();
-        receiver.failed(error, nothingDone);
+    void fail(ApiError error, boolean nothingDone) {
+        if (!ended) {
+            end();
+            receiver.failed(error, nothingDone);
+        }
     }
 
     @Override
@@ -419,7 +460,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (ended) {
             return;
         }
-        if (isWrite() && inFlight) {
+        if (batch != null) {
+            batch.expire();
+        } else if (isWrite() && inFlight) {
             fail(Failures.OUTCOME_UNKNOWN, false);
         } else {
             fail(waitsInBacklog() ? Overload.NODE.error() : Failures.noReplica(lastReason), true);

@@ -60,6 +60,10 @@ final class RoutedTransactions implements TransactionPort {
         start(table, new Spot.At(key), request, (reply, _) -> then.accept(reply));
     }
 
+    WriteBatches batchesOf(WaitingClient client) {
+        return new WriteBatches(core, client);
+    }
+
     /** Takes the reply to a call for a client. */
     interface ClientReceiver extends Consumer<Reply> {
         /** See {@link RoutedCall.Receiver#overCap}. */
@@ -68,6 +72,16 @@ final class RoutedTransactions implements TransactionPort {
 
     /** Makes a call that is of no use once the client's deadline has passed. */
     <R extends PartitionResponse.Served> void callForClient(
+            TableId table,
+            PlacementKey key,
+            PartitionRequest<R> request,
+            WaitingClient client,
+            ClientReceiver then) {
+        forClient(table, key, request, client, then).startForClient(client);
+    }
+
+    /** Returns such a call, which the caller starts. */
+    <R extends PartitionResponse.Served> RoutedCall<R> forClient(
             TableId table,
             PlacementKey key,
             PartitionRequest<R> request,
@@ -82,8 +96,8 @@ final class RoutedTransactions implements TransactionPort {
                 };
         RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
         receiver.expiry.call = call;
-        call.startForClient(client);
         core.agenda().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
+        return call;
     }
 
     @Override

@@ -125,6 +125,10 @@ final class RouterCore {
         return place.throttling().get();
     }
 
+    int featureLevel() {
+        return place.featureLevel().getAsInt();
+    }
+
     CappedPartitions capped() {
         return capped;
     }

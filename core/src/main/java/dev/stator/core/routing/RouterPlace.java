@@ -4,12 +4,14 @@ import dev.stator.core.admission.Throttling;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
  * @param tableChanges how often MemDS nodes of this process have learnt of a change of any table;
  *     what the router was told before the last one it asks anew
  * @param throttling supplies the throttling that is in force
+ * @param featureLevel supplies the feature level that is in force
  */
 public record RouterPlace(
         Address address,
@@ -31,19 +34,28 @@ public record RouterPlace(
         String region,
         boolean inOneProcess,
         LongSupplier tableChanges,
-        Supplier<Throttling> throttling) {
+        Supplier<Throttling> throttling,
+        IntSupplier featureLevel) {
     public RouterPlace {
         nodes = nodesFrom(address, nodes);
     }
 
     /** In a cluster of several processes, without MemDS nodes in this one. */
     public RouterPlace(Address address, List<ClusterNode> nodes, String region) {
-        this(address, nodes, region, false, () -> 0, () -> Throttling.OFF);
+        this(
+                address,
+                nodes,
+                region,
+                false,
+                () -> 0,
+                () -> Throttling.OFF,
+                () -> FeatureLevel.HIGHEST);
     }
 
     /** The same where the cluster has these nodes, its own among them. */
     RouterPlace among(List<ClusterNode> present) {
-        return new RouterPlace(address, present, region, inOneProcess, tableChanges, throttling);
+        return new RouterPlace(
+                address, present, region, inOneProcess, tableChanges, throttling, featureLevel);
     }
 
     /**

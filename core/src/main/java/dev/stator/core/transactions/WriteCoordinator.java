@@ -420,6 +420,7 @@ final class WriteCoordinator {
             case PartitionResponse.Conflict _ -> new Answer.Conflict();
             case PartitionResponse.Untimely _,
                     PartitionResponse.Finished _,
+                    PartitionResponse.BatchAnswered _,
                     PartitionResponse.Got _,
                     PartitionResponse.GotVersion _,
                     PartitionResponse.ChangesRead _,

@@ -143,6 +143,12 @@ public final class FeatureLevel {
     /** A leader asks for a split beside a hot key, and auto-admin limits such splits. */
     public static final int HOT_KEYS = 10;
 
+    /** A partition's state bounds its timestamps, so that a leader can write without reading. */
+    public static final int BLIND_WRITES = 10;
+
+    /** The writes of a batch that share a partition share a call. */
+    public static final int WRITE_BATCHES = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

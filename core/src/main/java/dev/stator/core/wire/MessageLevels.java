@@ -42,7 +42,8 @@ final class MessageLevels {
     static int of(Message message) {
         return switch (message) {
             case Message.Replication replication -> of(replication.message());
-            case Message.PartitionCall call -> call.hasDeadline() ? DEADLINES : of(call.request());
+            case Message.PartitionCall call ->
+                    Math.max(call.hasDeadline() ? DEADLINES : FIRST, of(call.request()));
             case Message.PartitionAnswer answer -> of(answer.response());
             case Message.BetweenNodes between -> of(between.message());
             case MetadataMessage metadata -> ofMetadata(metadata);
@@ -104,7 +105,9 @@ final class MessageLevels {
 
     private static int of(PartitionRequest<?> request) {
         return switch (request) {
-            case PartitionRequest.Write write -> of(write.change());
+            case PartitionRequest.Write write ->
+                    write.blind() ? FeatureLevel.BLIND_WRITES : of(write.change());
+            case PartitionRequest.WriteBatch _ -> FeatureLevel.WRITE_BATCHES;
             case PartitionRequest.Prepare prepare ->
                     prepare.change().map(MessageLevels::of).orElse(FIRST);
             case PartitionRequest.Get _,
@@ -138,6 +141,7 @@ final class MessageLevels {
                     FIRST;
             case PartitionResponse.Written written ->
                     written.indexUnits().isEmpty() ? FIRST : DEADLINES;
+            case PartitionResponse.BatchAnswered _ -> FeatureLevel.WRITE_BATCHES;
             case PartitionResponse.ChangesRead _ -> STREAMS;
             case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ ->
                     NODES_JOIN;

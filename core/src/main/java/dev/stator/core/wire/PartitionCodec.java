@@ -21,6 +21,8 @@ final class PartitionCodec {
     private static final int READ_CHANGES = 7;
     private static final int EXPIRE = 8;
     private static final int FIND_KEPT_CHANGES = 9;
+    private static final int BLIND_WRITE = 10;
+    private static final int WRITE_BATCH = 11;
 
     private static final int PUT = 1;
     private static final int UPDATE = 2;
@@ -51,19 +53,16 @@ final class PartitionCodec {
     private static final int OVERLOADED = 30;
     private static final int WRITTEN_WITH_INDEXES = 31;
     private static final int OVER_CAP = 32;
+    private static final int BATCH_ANSWERED = 33;
 
     private PartitionCodec() {}
 
     static void write(BinaryWriter writer, PartitionRequest<?> request) {
         switch (request) {
-            case PartitionRequest.Write write -> {
-                writer.writeByte(WRITE);
-                Fields.writeKey(writer, write.key());
-                write(writer, write.change());
-                Fields.writeOptional(writer, write.condition(), ExpressionCodec::write);
-                writer.writeBoolean(write.before());
-                writer.writeBoolean(write.after());
-                writer.writeBoolean(write.itemOnFailure());
+            case PartitionRequest.Write write -> writeWrite(writer, write);
+            case PartitionRequest.WriteBatch(var writes) -> {
+                writer.writeByte(WRITE_BATCH);
+                Fields.writeList(writer, writes, PartitionCodec::writeWrite);
             }
             case PartitionRequest.Prepare prepare -> write(writer, prepare);
             case PartitionRequest.Finish(var key, var transaction, boolean commit) -> {
@@ -94,8 +93,19 @@ final class PartitionCodec {
         }
     }
 
-    static PartitionRequest<?> readRequest(BinaryReader reader) {
-        int kind = reader.readByte();
+    private static void writeWrite(BinaryWriter writer, PartitionRequest.Write write) {
+        writer.writeByte(write.blind() ? BLIND_WRITE : WRITE);
+        Fields.writeKey(writer, write.key());
+        write(writer, write.change());
+        if (!write.blind()) {
+            Fields.writeOptional(writer, write.condition(), ExpressionCodec::write);
+            writer.writeBoolean(write.before());
+            writer.writeBoolean(write.after());
+            writer.writeBoolean(write.itemOnFailure());
+        }
+    }
+
+    private static PartitionRequest.Write readWrite(int kind, BinaryReader reader) {
         return switch (kind) {
             case WRITE ->
                     new PartitionRequest.Write(
@@ -105,6 +115,31 @@ final class PartitionCodec {
                             reader.readBoolean(),
                             reader.readBoolean(),
                             reader.readBoolean());
+            case BLIND_WRITE -> {
+                var key = Fields.readKey(reader);
+                Change change = readChange(reader);
+                if (!change.replacesItem()) {
+                    throw new MalformedEncodingException("a blind write that needs its item");
+                }
+                yield PartitionRequest.Write.blind(key, change);
+            }
+            default -> throw Fields.unknown("kind of write", kind);
+        };
+    }
+
+    private static PartitionRequest.WriteBatch readBatch(BinaryReader reader) {
+        var writes = Fields.readList(reader, 3, each -> readWrite(each.readByte(), each));
+        if (writes.isEmpty()) {
+            throw new MalformedEncodingException("a batch without writes");
+        }
+        return new PartitionRequest.WriteBatch(writes);
+    }
+
+    static PartitionRequest<?> readRequest(BinaryReader reader) {
+        int kind = reader.readByte();
+        return switch (kind) {
+            case WRITE, BLIND_WRITE -> readWrite(kind, reader);
+            case WRITE_BATCH -> readBatch(reader);
             case PREPARE ->
                     new PartitionRequest.Prepare(
                             Fields.readKey(reader),
@@ -252,6 +287,10 @@ final class PartitionCodec {
     static void write(BinaryWriter writer, PartitionResponse response) {
         switch (response) {
             case PartitionResponse.Written written -> write(writer, written);
+            case PartitionResponse.BatchAnswered(var answers) -> {
+                writer.writeByte(BATCH_ANSWERED);
+                Fields.writeList(writer, answers, PartitionCodec::write);
+            }
             case PartitionResponse.ConditionFailed(var item, int sizeBytes) -> {
                 writer.writeByte(CONDITION_FAILED);
                 Fields.writeItem(writer, item);
@@ -369,6 +408,13 @@ final class PartitionCodec {
 
     static PartitionResponse readResponse(BinaryReader reader) {
         int kind = reader.readByte();
+        return kind == BATCH_ANSWERED
+                ? new PartitionResponse.BatchAnswered(
+                        Fields.readList(reader, 1, each -> readOneResponse(each.readByte(), each)))
+                : readOneResponse(kind, reader);
+    }
+
+    private static PartitionResponse readOneResponse(int kind, BinaryReader reader) {
         if (kind != OVER_CAP) {
             return readResponse(kind, reader);
         }

@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.wire.PartitionResponse.BatchAnswered;
 import dev.stator.core.wire.PartitionResponse.ToFindKeptChanges;
 import dev.stator.core.wire.PartitionResponse.ToFinish;
 import dev.stator.core.wire.PartitionResponse.ToGet;
@@ -30,7 +31,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     /** Returns whether only the leader's replica can serve the request. */
     default boolean needsLeader() {
         return switch (this) {
-            case OnItem<?> _, ReadVersion _, ReadChanges _, FindKeptChanges _ -> true;
+            case OnItem<?> _, WriteBatch _, ReadVersion _, ReadChanges _, FindKeptChanges _ -> true;
             case Get get -> get.consistent();
             case Range range -> range.consistent();
         };
@@ -50,6 +51,8 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      * @param before whether the item as it was is wanted back
      * @param after whether the item as it is then is wanted back
      * @param itemOnFailure whether the item is wanted back when the condition does not hold
+     * @param blind whether the leader need not read the item. The answer may then give its former
+     *     size as zero
      */
     record Write(
             PlacementKey key,
@@ -57,11 +60,62 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             Optional<Condition> condition,
             boolean before,
             boolean after,
-            boolean itemOnFailure)
+            boolean itemOnFailure,
+            boolean blind)
             implements OnItem<ToWrite> {
+        public Write {
+            if (blind
+                    && (!change.replacesItem()
+                            || condition.isPresent()
+                            || before
+                            || after
+                            || itemOnFailure)) {
+                throw new IllegalArgumentException("a blind write that needs its item");
+            }
+        }
+
+        /** A write whose answer has the item's former size. */
+        public Write(
+                PlacementKey key,
+                Change change,
+                Optional<Condition> condition,
+                boolean before,
+                boolean after,
+                boolean itemOnFailure) {
+            this(key, change, condition, before, after, itemOnFailure, false);
+        }
+
+        /** Returns a put or delete whose sender needs nothing of the item that it replaces. */
+        public static Write blind(PlacementKey key, Change change) {
+            return new Write(key, change, Optional.empty(), false, false, false, true);
+        }
+
+        /** Returns the same write, with the item's former size in its answer. */
+        public Write notBlind() {
+            return blind ? new Write(key, change, condition, before, after, itemOnFailure) : this;
+        }
+
         @Override
         public Class<ToWrite> answerType() {
             return ToWrite.class;
+        }
+    }
+
+    /**
+     * Writes that are each served or refused as if they had come alone. The leader logs them
+     * together where it can.
+     */
+    record WriteBatch(List<Write> writes) implements PartitionRequest<BatchAnswered> {
+        public WriteBatch {
+            if (writes.isEmpty()) {
+                throw new IllegalArgumentException("a batch without writes");
+            }
+            writes = List.copyOf(writes);
+        }
+
+        @Override
+        public Class<BatchAnswered> answerType() {
+            return BatchAnswered.class;
         }
     }
 
@@ -170,6 +224,11 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
 
     /** How a write changes its item. */
     sealed interface Change {
+        /** Returns whether the result is the same whatever the item was. */
+        default boolean replacesItem() {
+            return this instanceof Put || this instanceof Delete;
+        }
+
         /** The item is the given one from now on. */
         record Put(Item item) implements Change {}
 

@@ -94,6 +94,9 @@ public sealed interface PartitionResponse {
         }
     }
 
+    /** The answers to the writes of a {@link PartitionRequest.WriteBatch}, in their order. */
+    record BatchAnswered(List<PartitionResponse> answers) implements Served {}
+
     /** The condition did not hold; nothing was changed. */
     record ConditionFailed(Optional<Item> item, int sizeBytes) implements ToWrite {}
 

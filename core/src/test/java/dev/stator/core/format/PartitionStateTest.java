@@ -127,11 +127,33 @@ class PartitionStateTest {
                         PartitionState.Records.NONE,
                         Optional.empty(),
                         SplitHistory.NONE,
-                        scrub);
+                        scrub,
+                        PartitionState.UNBOUNDED);
 
         assertThat(HexFormat.of().formatHex(CommandCodec.encode(new Command.Scrubbed(scrub))))
                 .isEqualTo("010f" + bytes);
         assertThat(HexFormat.of().formatHex(state.encode())).startsWith("06").endsWith(bytes);
+        assertThat(PartitionState.decode(state.encode())).isEqualTo(state);
+    }
+
+    @Test
+    void theBoundOnTimestampsComesLast() {
+        PartitionState state =
+                new PartitionState(
+                        Ballot.NONE,
+                        0,
+                        PartitionState.Records.NONE,
+                        Optional.empty(),
+                        SplitHistory.NONE,
+                        ScrubState.NONE,
+                        0x1234);
+        byte[] command = CommandCodec.encode(new Command.TimestampsBounded(0x1234));
+
+        assertThat(HexFormat.of().formatHex(command)).isEqualTo("01100000000000001234");
+        assertThat(CommandCodec.decode(command)).isEqualTo(new Command.TimestampsBounded(0x1234));
+        assertThat(HexFormat.of().formatHex(state.encode()))
+                .startsWith("07")
+                .endsWith("0000000000001234");
         assertThat(PartitionState.decode(state.encode())).isEqualTo(state);
     }
 }

@@ -285,6 +285,7 @@ final class HistoryChecker {
                     PartitionResponse.ChangesRead _,
                     PartitionResponse.KeptChanges _,
                     PartitionResponse.StreamShardEnded _,
+                    PartitionResponse.BatchAnswered _,
                     PartitionResponse.GotVersion _,
                     PartitionResponse.Untimely _,
                     PartitionResponse.NotHere _ ->

@@ -89,6 +89,24 @@ final class LeaderFixture {
         return caller;
     }
 
+    /** Hands over the writes of a batch, and lets nothing happen. */
+    List<TestCaller> sendBatch(PartitionRequest.Write... writes) {
+        List<TestCaller> all = new ArrayList<>();
+        for (PartitionRequest.Write write : writes) {
+            all.add(new TestCaller(callers++, true));
+            partition.handle(all.getLast(), write);
+        }
+        return all;
+    }
+
+    /** Ends the shard's turn. */
+    void flush() {
+        if (host.wantsFlush) {
+            host.wantsFlush = false;
+            partition.flush();
+        }
+    }
+
     /** Asks, and lets everything happen. */
     PartitionResponse call(PartitionRequest<?> request) {
         TestCaller caller = send(request);

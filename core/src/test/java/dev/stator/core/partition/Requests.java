@@ -125,6 +125,14 @@ final class Requests {
         return write(pk, new Change.Put(item(pk, v)), Optional.empty());
     }
 
+    static Write blindPut(String pk, long v) {
+        return Write.blind(key(pk), new Change.Put(item(pk, v)));
+    }
+
+    static Write blindDelete(String pk) {
+        return Write.blind(key(pk), new Change.Delete());
+    }
+
     static Write putIf(String pk, long v, Condition condition) {
         return write(pk, new Change.Put(item(pk, v)), Optional.of(condition));
     }

@@ -6,6 +6,7 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
@@ -66,7 +67,14 @@ final class ScriptedHost implements PartitionHost {
     /** Told of each answer. */
     Consumer<TestCaller> answered = caller -> {};
 
-    record TestCaller(int id) implements Caller {}
+    int featureLevel = FeatureLevel.HIGHEST;
+    boolean wantsFlush;
+
+    record TestCaller(int id, boolean isOfBatch) implements Caller {
+        TestCaller(int id) {
+            this(id, false);
+        }
+    }
 
     /** A read that waits, and what it saw if it has looked already. */
     record Read(
@@ -111,6 +119,16 @@ final class ScriptedHost implements PartitionHost {
     @Override
     public OptionalLong propose(byte[] command) {
         return log.apply(command);
+    }
+
+    @Override
+    public void flushLater() {
+        wantsFlush = true;
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SplitRowsTest {
     @Test
-    void theChildOfASplitInheritsTheScrubOfItsParent() {
+    void theChildOfASplitInheritsTheScrubAndTheBoundOfItsParent() {
         ScrubState scrub = ScrubState.NONE.begin(5, false).end(6).begin(7, true);
         PartitionState parent =
                 new PartitionState(
@@ -27,7 +27,8 @@ class SplitRowsTest {
                         PartitionState.Records.NONE,
                         Optional.empty(),
                         SplitHistory.NONE,
-                        scrub);
+                        scrub,
+                        1_234);
         Command.SplitOff split =
                 new Command.SplitOff(
                         new GroupId(9),
@@ -37,7 +38,10 @@ class SplitRowsTest {
                         new TreeMap<>(),
                         List.of());
 
-        assertThat(PartitionState.decode(SplitRows.firstBatch(split, 3, parent).state()).scrub())
-                .isEqualTo(scrub);
+        PartitionState child =
+                PartitionState.decode(SplitRows.firstBatch(split, 3, parent).state());
+
+        assertThat(child.scrub()).isEqualTo(scrub);
+        assertThat(child.timestampBoundMicros()).isEqualTo(1_234);
     }
 }

@@ -16,6 +16,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
@@ -150,6 +151,7 @@ final class LittleCluster {
     private long nowMillis = -1_000;
     private long pushes;
     Throttling throttling = Throttling.OFF;
+    int featureLevel = FeatureLevel.HIGHEST;
     private long tableChanges;
 
     /** Whether the router sees what MemDS nodes learn, as in the embedded cluster. */
@@ -183,7 +185,8 @@ final class LittleCluster {
                                 "local",
                                 inOneProcess,
                                 () -> tableChanges,
-                                () -> throttling),
+                                () -> throttling,
+                                () -> featureLevel),
                         limits,
                         42,
                         (request, context) -> scriptOf(request).accept(context),

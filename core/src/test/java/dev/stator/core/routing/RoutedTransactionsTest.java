@@ -26,6 +26,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,9 @@ class RoutedTransactionsTest {
     private static PartitionResponse answerTo(PartitionRequest<?> request) {
         return switch (request) {
             case PartitionRequest.Write _, Prepare _ -> WRITTEN;
+            case PartitionRequest.WriteBatch(var writes) ->
+                    new PartitionResponse.BatchAnswered(
+                            Collections.nCopies(writes.size(), WRITTEN));
             case Finish _ -> new Finished();
             case Range _ -> new Page(List.of(), 0, 0, 0, Optional.empty());
             case PartitionRequest.Get _,

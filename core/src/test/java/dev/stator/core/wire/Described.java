@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,6 +106,7 @@ final class Described {
                 || ArchivedMoments.NONE.equals(value)
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
+                || (name.equals("blind") && Objects.equals(value, false))
                 || (name.equals("insights") && Map.of().equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))
                 || (List.of("usage", "tableKeyId").contains(name)

@@ -45,10 +45,13 @@ class FeatureLevelTest {
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
-                    "ListLosses AcceptLoss AdminResponse.Losses");
+                    "ListLosses AcceptLoss AdminResponse.Losses ");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
+        if (Stream.of("blind=", "WriteBatch(", "BatchAnswered(").anyMatch(text::contains)) {
+            return FeatureLevel.BLIND_WRITES;
+        }
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
         }

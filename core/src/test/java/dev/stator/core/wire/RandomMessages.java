@@ -132,6 +132,18 @@ final class RandomMessages {
             case "Item" -> item();
             case "AttributeValue" -> attributeValue();
             case "Configuration" -> configuration();
+            case "Write" -> write();
+            case "WriteBatch" -> {
+                List<PartitionRequest.Write> writes = many(this::write);
+                writes.add(write());
+                yield new PartitionRequest.WriteBatch(writes);
+            }
+            case "BatchAnswered" ->
+                    new PartitionResponse.BatchAnswered(
+                            many(() -> toOneWrite(PartitionResponse.class)));
+            case "OverCap" ->
+                    new PartitionResponse.OverCap(
+                            toOneWrite(PartitionResponse.Served.class), (int) value(int.class));
             case "NodeRoles" ->
                     NodeRoles.of(
                             (NodeRole) value(NodeRole.class), (NodeRole) value(NodeRole.class));
@@ -149,6 +161,36 @@ final class RandomMessages {
                     new Projection(many(() -> (DocumentPath) value(DocumentPath.class)));
             default -> null;
         };
+    }
+
+    private PartitionRequest.Write write() {
+        PlacementKey key = (PlacementKey) value(PlacementKey.class);
+        var change = (PartitionRequest.Change) value(PartitionRequest.Change.class);
+        if (change.replacesItem() && random.nextBoolean()) {
+            return PartitionRequest.Write.blind(key, change);
+        }
+        Optional<Condition> condition =
+                leadsToWanted(Condition.class) || random.nextBoolean()
+                        ? Optional.of((Condition) value(Condition.class))
+                        : Optional.empty();
+        return new PartitionRequest.Write(
+                key,
+                change,
+                condition,
+                random.nextBoolean(),
+                random.nextBoolean(),
+                random.nextBoolean());
+    }
+
+    /** The answer to a batch is part of no other answer. */
+    private <T extends PartitionResponse> T toOneWrite(Class<T> type) {
+        List<Class<?>> kinds = new ArrayList<>(List.of(type.getPermittedSubclasses()));
+        kinds.removeAll(
+                List.of(PartitionResponse.BatchAnswered.class, PartitionResponse.Served.class));
+        if (type == PartitionResponse.class) {
+            kinds.add(PartitionResponse.ToWrite.class);
+        }
+        return type.cast(value(pick(kinds)));
     }
 
     /** Without a member there is no group. */

@@ -3,6 +3,7 @@ package dev.stator.server.embedded;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.availability.Watch;
@@ -110,7 +111,8 @@ public final class EmbeddedCluster implements RunningServer {
                             true,
                             this::sendOfRouter,
                             () -> RouterClocks.of(clock.get()),
-                            throttling);
+                            throttling,
+                            () -> FeatureLevel.HIGHEST);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =

@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +68,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final Transport transport;
     private final Supplier<RouterClocks> clocks;
     private final Supplier<Throttling> throttling;
+    private final IntSupplier featureLevel;
 
     /** Counts the changes of tables that the MemDS nodes of this process have received. */
     private final AtomicLong tableChanges = new AtomicLong();
@@ -87,7 +89,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             boolean inOneProcess,
             Transport transport,
             Supplier<RouterClocks> clocks,
-            Supplier<Throttling> throttling) {
+            Supplier<Throttling> throttling,
+            IntSupplier featureLevel) {
         this.node = node;
         this.cluster = cluster;
         this.access = access;
@@ -95,6 +98,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.transport = transport;
         this.clocks = clocks;
         this.throttling = throttling;
+        this.featureLevel = featureLevel;
     }
 
     public ProcessMeter meter() {
@@ -165,7 +169,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         inOneProcess,
                         tableChanges::get,
                         // The seed is loaded before any client is served.
-                        instance == SEED ? () -> Throttling.UNAVAILABLE : throttling);
+                        instance == SEED ? () -> Throttling.UNAVAILABLE : throttling,
+                        featureLevel);
         return byInstance.computeIfAbsent(
                 instance,
                 _ ->

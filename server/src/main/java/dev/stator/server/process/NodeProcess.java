@@ -269,7 +269,8 @@ final class NodeProcess implements RunningServer {
                 envelope ->
                         sendOfRouter(FeatureLevel.ofRouter(envelope, levels.inForce()), transport),
                 () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
-                throttling);
+                throttling,
+                levels::inForce);
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {

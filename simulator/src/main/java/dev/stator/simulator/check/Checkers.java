@@ -58,7 +58,9 @@ public final class Checkers implements ClusterObserver {
         this.eventual = new EventualReadChecker(simulation, guarantees, violations, versions);
         this.leaseReads = new LeaseReadChecker(guarantees, violations, versions);
         this.origin = new ValueOriginChecker(violations);
-        this.prefix = new PrefixEvaluationChecker(violations);
+        this.prefix =
+                new PrefixEvaluationChecker(
+                        violations, () -> simulation.happened(RareEvent.BLIND_DELETE));
         this.indexes = new IndexChecker(violations);
         this.streams = new StreamChecker(violations);
         this.expiries = new ExpiryChecker(simulation, violations);
@@ -69,7 +71,12 @@ public final class Checkers implements ClusterObserver {
                 new LogAgreementChecker(
                         violations,
                         List.of(versions, prefix, indexes, streams, expiries),
-                        restores::committed);
+                        batch -> {
+                            restores.committed(batch);
+                            if (isShared(batch)) {
+                                simulation.happened(RareEvent.SHARED_ENTRY);
+                            }
+                        });
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
         this.syncedLogs = new SyncedLogChecker(violations);
@@ -294,5 +301,10 @@ public final class Checkers implements ClusterObserver {
             text.append("\n      at ").append(trace[i]);
         }
         return text.toString();
+    }
+
+    private static boolean isShared(StoreBatch batch) {
+        return batch.writes().size() > 1
+                && batch.writes().stream().allMatch(write -> StoreKey.isItem(write.key()));
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ItemVersions {
     /**
      * A store is not told the timestamp of a delete. It is the partition's highest one where the
-     * delete has raised that, and otherwise at most that.
+     * delete alone has raised that, and otherwise at most that.
      *
      * @param value null for a delete
      */
@@ -40,12 +40,18 @@ final class ItemVersions {
     void committed(StoreBatch batch) {
         long highest = PartitionState.decode(batch.state()).maxDeleteMicros();
         Long before = maxDeleteMicros.put(batch.groupId(), highest);
+        boolean isRaised = before != null && highest > before;
+        long deletes =
+                batch.writes().stream()
+                        .filter(write ->
+                                write instanceof StoreWrite.Delete && StoreKey.isItem(write.key()))
+                        .count();
         for (StoreWrite write : batch.writes()) {
             if (StoreKey.isItem(write.key())) {
                 StoreValue value = write instanceof StoreWrite.Put put ? put.value() : null;
                 tables.computeIfAbsent(tableOf(write), _ -> new TreeMap<>())
                         .computeIfAbsent(StoreKey.placementKey(write.key()), _ -> new ArrayList<>())
-                        .add(new Version(value, highest, before != null && highest > before));
+                        .add(new Version(value, highest, isRaised && deletes == 1));
             }
         }
     }

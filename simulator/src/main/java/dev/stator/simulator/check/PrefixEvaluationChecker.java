@@ -13,8 +13,10 @@ import dev.stator.model.history.ItemKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +30,15 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
     private static final String NAME = "prefix evaluation";
 
     private final Violations violations;
+    private final Runnable onBlindDelete;
     private final Map<Long, Called> calls = new HashMap<>();
     private final Map<ItemKey, List<Guard>> deletes = new HashMap<>();
     private final Map<ItemKey, List<Guard>> checks = new HashMap<>();
     private final Map<ByteBuffer, Current> items = new HashMap<>();
+
+    /** The items that an unconditional delete was asked for, which need not be there. */
+    private final Set<ByteBuffer> deletedAnyhow = new HashSet<>();
+
     private long entries;
 
     private static final class Called {
@@ -51,7 +58,8 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
         static final Current NOTHING = new Current(null, ItemImage.ABSENT, 0, Long.MIN_VALUE);
     }
 
-    PrefixEvaluationChecker(Violations violations) {
+    PrefixEvaluationChecker(Violations violations, Runnable onBlindDelete) {
+        this.onBlindDelete = onBlindDelete;
         this.violations = violations;
     }
 
@@ -62,6 +70,11 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
         } else {
             calls.put(writeId, new Called(key, call));
         }
+    }
+
+    /** A client is about to send a delete without a condition, which a leader may log unread. */
+    public void deletingAnyhow(byte[] storeKey) {
+        deletedAnyhow.add(ByteBuffer.wrap(storeKey));
     }
 
     /** A client is about to send a transaction that leaves the item as it is, if it is such. */
@@ -137,8 +150,13 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
     private Current deleted(Current before, StoreWrite.Delete delete) {
         ItemKey key = before.key();
         if (!before.image().present() || key == null) {
-            violations.add(
-                    NAME, "a delete of what is not there: " + StoreKey.placementKey(delete.key()));
+            if (deletedAnyhow.contains(ByteBuffer.wrap(delete.key()))) {
+                onBlindDelete.run();
+            } else {
+                violations.add(
+                        NAME,
+                        "a delete of what is not there: " + StoreKey.placementKey(delete.key()));
+            }
         } else {
             List<Guard> asked = deletes.getOrDefault(key, List.of());
             if (asked.stream().noneMatch(guard -> guard.holds(before.image()))) {

@@ -1,6 +1,8 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that all replicas of a group hold the same once nothing is written any more and every one
- * of them has caught up: the same position of the log, and the same items to the byte.
+ * of them has caught up: the same position of the log, and the same items to the byte. No timestamp
+ * is above the bound in the partition's state.
  */
 public final class ReplicasEqualChecker {
     private static final String NAME = "replicas equal";
@@ -117,9 +120,22 @@ public final class ReplicasEqualChecker {
         }
     }
 
+    private void checkBound(SimulatedNode node, byte[] value, long boundMicros) {
+        long micros = StoredItem.parse(value).timestampMicros();
+        if (micros > boundMicros) {
+            violations.add(
+                    NAME,
+                    "%s has an item of timestamp %d, above its partition's bound %d"
+                            .formatted(node.name(), micros, boundMicros));
+        }
+    }
+
     /** Null where damage is in the way that nobody has met yet. */
     private @Nullable Content content(SimulatedNode node, ReplicaDescriptor group) {
         StorePosition position = node.position(group.group()).orElse(null);
+        long bound =
+                PartitionState.decode(position == null ? new byte[0] : position.state())
+                        .timestampBoundMicros();
         long[] countAndDigest = new long[2];
         try {
             for (StoreRange range : StoreKey.allOf(group)) {
@@ -127,6 +143,9 @@ public final class ReplicasEqualChecker {
                         .scan(
                                 range,
                                 (key, value) -> {
+                                    if (StoreKey.isItem(key) && bound != PartitionState.UNBOUNDED) {
+                                        checkBound(node, value, bound);
+                                    }
                                     countAndDigest[0]++;
                                     long item = Arrays.hashCode(key) * 31L + Arrays.hashCode(value);
                                     countAndDigest[1] = countAndDigest[1] * 31 + item;

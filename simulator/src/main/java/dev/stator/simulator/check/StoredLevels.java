@@ -76,6 +76,7 @@ final class StoredLevels {
             case Command.SplitOff _, Command.SplitDeclined _ -> 6;
             case Command.RecordsInLog _ -> 8;
             case Command.Scrubbed _ -> 9;
+            case Command.TimestampsBounded _ -> 10;
         };
     }
 
@@ -88,7 +89,11 @@ final class StoredLevels {
                             var records,
                             var configuration,
                             var splits,
-                            var scrub) -> {
+                            var scrub,
+                            long bound) -> {
+                if (bound != PartitionState.UNBOUNDED) {
+                    yield 10;
+                }
                 if (!scrub.equals(ScrubState.NONE)) {
                     yield 9;
                 }

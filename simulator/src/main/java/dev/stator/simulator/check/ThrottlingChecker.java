@@ -100,7 +100,9 @@ public final class ThrottlingChecker {
     }
 
     private void answered(PartitionCall call, PartitionResponse response) {
-        if (response instanceof PartitionResponse.OverCap over && over.debtMillis() > 0) {
+        if (response instanceof PartitionResponse.BatchAnswered(var answers)) {
+            answers.forEach(answer -> answered(call, answer));
+        } else if (response instanceof PartitionResponse.OverCap over && over.debtMillis() > 0) {
             simulation.happened(RareEvent.TRANSACTION_OVER_CAP);
         } else if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
             simulation.happened(RareEvent.PARTITION_THROTTLED);
@@ -116,6 +118,7 @@ public final class ThrottlingChecker {
                 && !call.group().equals(GroupId.SYSTEM)
                 && !ledgers.contains(tableOfGroup.get(call.group()))
                 && (request instanceof PartitionRequest.Write
+                        || request instanceof PartitionRequest.WriteBatch
                         || request instanceof PartitionRequest.Get
                         || request instanceof PartitionRequest.Range);
     }

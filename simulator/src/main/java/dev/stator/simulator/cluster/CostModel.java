@@ -42,6 +42,8 @@ public final class CostModel {
     static long toBegin(PartitionRequest<?> request) {
         return switch (request) {
             case PartitionRequest.Write write -> write.condition().isPresent() ? 52_000 : 12_000;
+            case PartitionRequest.WriteBatch(var writes) ->
+                    writes.stream().mapToLong(CostModel::toBegin).sum();
             case PartitionRequest.Prepare _ -> 15_000;
             case PartitionRequest.Range _ -> 8_000;
             default -> 6_000;
@@ -52,6 +54,8 @@ public final class CostModel {
     static long toEnd(PartitionResponse response) {
         return switch (response) {
             case PartitionResponse.Written written -> 35_000 + 10L * written.afterSizeBytes();
+            case PartitionResponse.BatchAnswered(var answers) ->
+                    answers.stream().mapToLong(CostModel::toEnd).sum();
             case PartitionResponse.Got got -> 4_000 + 3L * got.sizeBytes() / 2;
             case PartitionResponse.Page page ->
                     25_000 + 600L * page.evaluatedCount() + 3 * page.evaluatedBytes() / 2;

@@ -60,7 +60,8 @@ final class RouterProcess {
                         REGION,
                         false,
                         process.tableNews()::changes,
-                        process::throttling);
+                        process::throttling,
+                        () -> process.node().cluster().versions().inForceAt(process.node()));
         this.router =
                 new Router(
                         place,

@@ -81,6 +81,7 @@ final class AnswersUncommitted implements ShardPlant {
                     Command.SplitDeclined _,
                     Command.RecordsInLog _,
                     Command.Scrubbed _,
+                    Command.TimestampsBounded _,
                     Command.RecordsTrimmed _ ->
                     List.of();
         };

@@ -1,6 +1,7 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.GetItemRequest;
@@ -21,6 +22,7 @@ import dev.stator.core.operations.api.TransactWriteItemsRequest;
 import dev.stator.core.operations.api.TransactedChange;
 import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.WriteCondition;
+import dev.stator.core.operations.api.WriteRequest;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
@@ -90,6 +92,20 @@ final class ApiCalls {
                             returns);
             case ItemCall.Read _ -> throw new IllegalArgumentException("not a write: " + call);
         };
+    }
+
+    /** Of puts and deletes without conditions, to one table. */
+    static BatchWriteItemRequest batch(List<Write> writes, ReturnConsumedCapacity capacity) {
+        SequencedMap<String, List<WriteRequest>> tables = new LinkedHashMap<>();
+        tables.put(
+                writes.getFirst().key().table(), writes.stream().map(ApiCalls::inBatch).toList());
+        return new BatchWriteItemRequest(tables, capacity, ReturnItemCollectionMetrics.NONE);
+    }
+
+    static WriteRequest inBatch(Write write) {
+        return write.call() instanceof ItemCall.Put put
+                ? new WriteRequest.Put(ItemForm.item(write.key(), put.image(), write.id(), 0))
+                : new WriteRequest.Delete(ItemForm.keyItem(write.key()));
     }
 
     /** What an item must be like, though nothing is done to it. */

@@ -1,9 +1,11 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.DeleteItemResponse;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.PutItemResponse;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.model.Item;
@@ -15,8 +17,11 @@ import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.history.Sighting;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -25,6 +30,7 @@ final class Client {
     private static final long THINK_NANOS_MAX = 40_000_000;
     private static final int DELTA_MAX = 1_000;
     private static final int CHAIN_LINKS_MAX = 4;
+    private static final int BATCH_WRITES_MAX = 4;
     private static final int PADDING_BYTES_MAX = 4_096;
 
     private final Workload workload;
@@ -54,7 +60,9 @@ final class Client {
         busy = true;
         SimulatedTable table = workload.anyTable(random);
         int choice = random.nextInt(100);
-        if (choice < 42) {
+        if (choice < 5) {
+            batch(table);
+        } else if (choice < 42) {
             ItemKey key = workload.keys().hot(table);
             write(key, writeOf(key));
         } else if (choice < 60) {
@@ -119,6 +127,50 @@ final class Client {
                 });
     }
 
+    /** Each write of a batch counts as a call of its own. */
+    private void batch(SimulatedTable table) {
+        SequencedMap<ItemKey, ApiCalls.Write> writes = new LinkedHashMap<>();
+        for (int i = 0; i < BATCH_WRITES_MAX; i++) {
+            writes.computeIfAbsent(workload.keys().hot(table), this::writeInBatch);
+        }
+        long calledNanos = now();
+        var capacity =
+                random.nextInt(4) == 0 ? ReturnConsumedCapacity.TOTAL : ReturnConsumedCapacity.NONE;
+        connection.send(
+                "batch",
+                ApiCalls.batch(List.copyOf(writes.values()), capacity),
+                end -> {
+                    writes.forEach((key, write) ->
+                            outcome(write, partOf(end, write), ReturnValue.NONE)
+                                    .ifPresent(known ->
+                                            record(
+                                                    key,
+                                                    write.id(),
+                                                    write.call(),
+                                                    known,
+                                                    calledNanos)));
+                    start();
+                });
+    }
+
+    private ApiCalls.Write writeInBatch(ItemKey key) {
+        ItemImage image = ItemImage.of(OptionalLong.of(workload.newToken()), OptionalLong.empty());
+        return workload.newWrite(
+                key,
+                random.nextInt(4) == 0
+                        ? new ItemCall.Delete(Guard.NONE)
+                        : new ItemCall.Put(image, Guard.NONE));
+    }
+
+    private static Connection.End partOf(Connection.End end, ApiCalls.Write write) {
+        boolean isLeft =
+                end instanceof Connection.End.Served(BatchWriteItemResponse response)
+                        && response.unprocessedItems()
+                                .getOrDefault(write.key().table(), List.of())
+                                .contains(ApiCalls.inBatch(write));
+        return isLeft ? new Connection.End.NothingDone() : end;
+    }
+
     private int padding() {
         return random.nextInt(4) == 0 ? random.nextInt(PADDING_BYTES_MAX) : 0;
     }
@@ -169,6 +221,7 @@ final class Client {
             case PutItemResponse put -> put.attributes();
             case UpdateItemResponse update -> update.attributes();
             case DeleteItemResponse delete -> delete.attributes();
+            case BatchWriteItemResponse _ -> Optional.empty();
             default -> throw new IllegalArgumentException("not to a write: " + response);
         };
     }

@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.DescribeTableRequest;
 import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GetItemResponse;
+import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Sighting;
@@ -397,6 +398,9 @@ public final class Workload {
         ApiCalls.Write write = new ApiCalls.Write(key, call, newNumber());
         checkers.prefix().calling(write.id(), key, call);
         checkers.origin().calling(write.id(), key, call);
+        if (call.equals(new ItemCall.Delete(Guard.NONE))) {
+            checkers.prefix().deletingAnyhow(tableOf(key).storeKey(key));
+        }
         return write;
     }
 

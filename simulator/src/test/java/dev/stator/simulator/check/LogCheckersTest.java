@@ -31,7 +31,8 @@ class LogCheckersTest {
             new EventualReadChecker(simulation, guarantees, violations, versions);
     private final LeaseReadChecker leaseReads =
             new LeaseReadChecker(guarantees, violations, versions);
-    private final PrefixEvaluationChecker prefix = new PrefixEvaluationChecker(violations);
+    private final PrefixEvaluationChecker prefix =
+            new PrefixEvaluationChecker(violations, () -> {});
     private final ValueOriginChecker origin = new ValueOriginChecker(violations);
     private long timestampMicros = 1_000;
 

@@ -132,6 +132,7 @@ final class ConditionalWriter {
                         PartitionResponse.ChangesRead _,
                         PartitionResponse.KeptChanges _,
                         PartitionResponse.StreamShardEnded _,
+                        PartitionResponse.BatchAnswered _,
                         PartitionResponse.Moved _,
                         PartitionResponse.Got _,
                         PartitionResponse.GotVersion _,

@@ -300,6 +300,7 @@ public final class HostedReplica
 
     public void flush() {
         if (wantsFlush) {
+            partition().flush();
             indexes.committed(); // This may propose an entry.
             wantsFlush = false;
             group.flush(shard.nowNanos());

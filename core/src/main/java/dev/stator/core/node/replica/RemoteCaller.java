@@ -12,21 +12,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param deadlineNanos a time on the shard's clock, valid only if the call has a deadline
  * @param examined null unless the replica's caps apply to the call
+ * @param slot null unless the call is one write of a batch
  */
 record RemoteCaller(
         Address address,
         long callId,
         Waiter waiter,
         long deadlineNanos,
-        ReplicaCaps.@Nullable Examined examined)
+        ReplicaCaps.@Nullable Examined examined,
+        BatchAnswers.@Nullable Slot slot)
         implements PartitionHost.Caller {
     static RemoteCaller of(
             Address from,
             PartitionCall call,
             ReplicaCaps.@Nullable Examined examined,
+            BatchAnswers.@Nullable Slot slot,
             long nowNanos) {
         long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
-        return new RemoteCaller(from, call.callId(), call.waiter(), deadlineNanos, examined);
+        return new RemoteCaller(from, call.callId(), call.waiter(), deadlineNanos, examined, slot);
+    }
+
+    @Override
+    public boolean isOfBatch() {
+        return slot != null;
     }
 
     @Override

@@ -73,7 +73,10 @@ final class ReplicaCaps {
             case PartitionRequest.Get get -> get.key();
             case PartitionRequest.ReadVersion read -> read.key();
             case PartitionRequest.Range range -> range.range().from();
-            case PartitionRequest.ReadChanges _, PartitionRequest.FindKeptChanges _ -> null;
+            case PartitionRequest.WriteBatch _,
+                    PartitionRequest.ReadChanges _,
+                    PartitionRequest.FindKeptChanges _ ->
+                    null;
         };
     }
 

@@ -180,6 +180,21 @@ public final class ReplicaStorage implements PartitionHost {
     // ---- Calls and entries
 
     public void onCall(Address from, Message.PartitionCall call) {
+        if (call.request() instanceof PartitionRequest.WriteBatch(var writes)) {
+            BatchAnswers answers = new BatchAnswers(writes.size());
+            for (int i = 0; i < writes.size(); i++) {
+                var part =
+                        new Message.PartitionCall(
+                                call.callId(), call.group(), writes.get(i), call.waiter());
+                onCall(from, part, new BatchAnswers.Slot(answers, i));
+            }
+        } else {
+            onCall(from, call, null);
+        }
+    }
+
+    private void onCall(
+            Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
         host.onCall();
         shard.calls().count(call.waiter());
         boolean waits =
@@ -187,17 +202,18 @@ public final class ReplicaStorage implements PartitionHost {
                         && shard.port()
                                 .awaitIndex(
                                         new TableId(descriptor.tableId()),
-                                        () -> handle(from, call));
+                                        () -> handle(from, call, slot));
         if (!waits) {
-            handle(from, call);
+            handle(from, call, slot);
         }
     }
 
-    private void handle(Address from, Message.PartitionCall call) {
+    private void handle(
+            Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
         if (!replica.isUsable()) {
-            shard.send(
-                    from,
-                    new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
+            answer(
+                    RemoteCaller.of(from, call, null, slot, shard.nowNanos()),
+                    new PartitionResponse.NotHere());
             return;
         }
         Throttling throttling = shard.port().throttling();
@@ -205,10 +221,13 @@ public final class ReplicaStorage implements PartitionHost {
                 throttling.mode() == ThrottlingMode.OFF
                         ? null
                         : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
-        RemoteCaller caller = RemoteCaller.of(from, call, examined, shard.nowNanos());
+        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, shard.nowNanos());
         if (examined != null && examined.isThrottled()) {
             accessed(examined.key(), examined.writes());
             answer(caller, PartitionResponse.Refused.THROTTLED);
+        } else if (examined != null && call.request() instanceof PartitionRequest.Write write) {
+            partition.handle(
+                    caller, write.notBlind()); // The cap is debited by the former size too.
         } else {
             partition.handle(caller, call.request());
         }
@@ -395,6 +414,16 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
+    public void flushLater() {
+        replica.flushLater();
+    }
+
+    @Override
+    public int featureLevel() {
+        return shard.port().featureLevel();
+    }
+
+    @Override
     public void accessed(PlacementKey key, boolean writes) {
         SplitLimits limits = shard.port().splitLimits();
         if (heat.isWindowOver(limits, shard.nowNanos())) {
@@ -557,7 +586,11 @@ public final class ReplicaStorage implements PartitionHost {
         if (examined != null && caps != null) {
             told = caps.answer(examined, told, heat, shard.nowNanos());
         }
-        shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), told));
+        BatchAnswers.Slot slot = remote.slot();
+        PartitionResponse whole = slot == null ? told : slot.fill(told);
+        if (whole != null) {
+            shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), whole));
+        }
     }
 
     @Override

@@ -76,6 +76,13 @@ public interface OperationContext {
             Consumer<Outcome<R>> then);
 
     /**
+     * Makes the calls of a batch. Its writes to one partition may travel and be logged together.
+     */
+    default void together(Runnable calls) {
+        calls.run();
+    }
+
+    /**
      * Sends a range read to the partition where it begins: at its low end if forward, else at its
      * high end.
      *

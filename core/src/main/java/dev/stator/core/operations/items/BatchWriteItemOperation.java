@@ -4,12 +4,12 @@ import dev.stator.core.metering.Charge;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.ItemCollectionMetrics;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.WriteRequest;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.capacity.CollectionMetrics;
 import dev.stator.core.operations.capacity.WriteCost;
-import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
@@ -67,6 +67,7 @@ public final class BatchWriteItemOperation {
     /** Of each item collection that was written to its size after the write answered last. */
     private final Map<List<Object>, Long> collectionBytes = new HashMap<>();
 
+    private int unanswered;
     private @Nullable ApiError firstError;
 
     /** What the whole batch is answered with, whatever became of its other writes. */
@@ -144,7 +145,9 @@ public final class BatchWriteItemOperation {
 
     private void findTables(int index) {
         if (index == tables.size()) {
-            FanOut.run(writes.size(), this::write, this::answer);
+            unanswered = writes.size() + 1;
+            context.together(() -> writes.forEach(this::write));
+            oneDone();
             return;
         }
         OfTable ofTable = tables.get(index);
@@ -181,19 +184,28 @@ public final class BatchWriteItemOperation {
         return table.key().placementKey(item);
     }
 
-    private void write(int index, Runnable whenDone) {
-        Write write = writes.get(index);
+    private void write(Write write) {
         WriteCost cost = WriteCost.of(context, write.table, request.returnConsumedCapacity());
         Change change =
                 switch (write.asked) {
                     case WriteRequest.Put(Item item) -> new Change.Put(item);
                     case WriteRequest.Delete ignored -> new Change.Delete();
                 };
+        boolean isBlind =
+                !cost.needsImages()
+                        && request.returnConsumedCapacity() == ReturnConsumedCapacity.NONE;
         context.call(
                 write.table,
                 write.key,
-                new PartitionRequest.Write(
-                        write.key, change, Optional.empty(), cost.needsImages(), false, false),
+                isBlind
+                        ? PartitionRequest.Write.blind(write.key, change)
+                        : new PartitionRequest.Write(
+                                write.key,
+                                change,
+                                Optional.empty(),
+                                cost.needsImages(),
+                                false,
+                                false),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(PartitionResponse.Written written) ->
@@ -220,8 +232,14 @@ public final class BatchWriteItemOperation {
                             }
                         }
                     }
-                    whenDone.run();
+                    oneDone();
                 });
+    }
+
+    private void oneDone() {
+        if (--unanswered == 0) {
+            answer();
+        }
     }
 
     private void written(Write write, PartitionResponse.Written written, Charge charge) {

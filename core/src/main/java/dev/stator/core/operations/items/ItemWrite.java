@@ -24,6 +24,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.expression.Condition;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
 import java.util.function.Function;
@@ -105,14 +106,22 @@ public final class ItemWrite {
             Optional<Condition> condition,
             ReturnValuesOnConditionCheckFailure onFailure,
             Continuation then) {
+        PlacementKey placed = table.key().placementKey(key);
+        boolean isBlind =
+                change.replacesItem()
+                        && condition.isEmpty()
+                        && !wantsBefore()
+                        && returns.consumedCapacity() == ReturnConsumedCapacity.NONE;
         PartitionRequest.Write write =
-                new PartitionRequest.Write(
-                        table.key().placementKey(key),
-                        change,
-                        condition,
-                        wantsBefore(),
-                        wantsAfter(change),
-                        onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
+                isBlind
+                        ? PartitionRequest.Write.blind(placed, change)
+                        : new PartitionRequest.Write(
+                                placed,
+                                change,
+                                condition,
+                                wantsBefore(),
+                                wantsAfter(change),
+                                onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
         context.call(
                 table,
                 write.key(),

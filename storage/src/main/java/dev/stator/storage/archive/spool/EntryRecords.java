@@ -58,7 +58,8 @@ public final class EntryRecords {
                     Command.IndexChanges _,
                     Command.SplitOff _,
                     Command.SplitDeclined _,
-                    Command.Scrubbed _ ->
+                    Command.Scrubbed _,
+                    Command.TimestampsBounded _ ->
                     List.of();
         };
     }

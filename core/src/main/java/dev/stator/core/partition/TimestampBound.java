@@ -1,0 +1,165 @@
+package dev.stator.core.partition;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.codec.MalformedEncodingException;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A time that no timestamp in a replica's store exceeds. While the clock is above it, a write needs
+ * no old item to get a later timestamp.
+ *
+ * <p>The partition's state has such a bound once the log has a {@link Command.TimestampsBounded}.
+ * To propose that, a leader looks through its items, a page for every few writes that had to read.
+ */
+final class TimestampBound {
+    static final int PAGE_ITEMS = 256;
+
+    /** A page takes about as long as the reads of so many writes. */
+    static final int WRITES_PER_PAGE = 32;
+
+    private final PartitionHost host;
+    private final OwnCommands commands;
+    private final Supplier<StoreRange> items;
+
+    private boolean isKnown;
+
+    /** The latest timestamp that is committed, as far as this replica has seen them. */
+    private long committedMicros;
+
+    /** The same when the store last reported progress. */
+    private long storedMicros;
+
+    /** The latest timestamp that this replica has proposed for an item. */
+    private long proposedMicros;
+
+    /** The last key that was looked at. */
+    private byte @Nullable [] lastKey;
+
+    private boolean hasSeenAll;
+    private boolean isBusy;
+    private int writesUntilPage;
+
+    /**
+     * @param items supplies the partition's keys, which splits narrow
+     */
+    TimestampBound(
+            PartitionHost host,
+            OwnCommands commands,
+            Supplier<StoreRange> items,
+            PartitionState stored) {
+        this.host = host;
+        this.commands = commands;
+        this.items = items;
+        committed(0, stored);
+    }
+
+    /**
+     * Returns the bound for the items that the shard does not remember, or {@link
+     * PartitionState#UNBOUNDED}.
+     */
+    long ofStoredItems() {
+        return isKnown ? storedMicros : PartitionState.UNBOUNDED;
+    }
+
+    void proposed(long timestampMicros) {
+        proposedMicros = Math.max(proposedMicros, timestampMicros);
+    }
+
+    /** Takes the latest timestamp of a committed entry's items, and the state after the entry. */
+    void committed(long timestampMicros, PartitionState after) {
+        committedMicros = Math.max(committedMicros, timestampMicros);
+        if (!isKnown && after.timestampBoundMicros() != PartitionState.UNBOUNDED) {
+            isKnown = true;
+            committedMicros = after.timestampBoundMicros();
+            storedMicros = committedMicros;
+        }
+    }
+
+    /** The store has taken entries, so the shard may forget their items. */
+    void applied() {
+        storedMicros = committedMicros;
+    }
+
+    /** Notes that a blind write has to read. Only a leader that serves may call it. */
+    void missed() {
+        if (isKnown || isBusy || host.featureLevel() < FeatureLevel.BLIND_WRITES) {
+            return;
+        }
+        if (hasSeenAll) {
+            propose();
+        } else if (--writesUntilPage <= 0) {
+            writesUntilPage = WRITES_PER_PAGE;
+            new Page().read();
+        }
+    }
+
+    private void propose() {
+        long micros = Math.max(committedMicros, proposedMicros);
+        isBusy =
+                commands.propose(
+                        CommandCodec.encode(new Command.TimestampsBounded(micros)),
+                        new OwnCommands.Outcome() {
+                            @Override
+                            public void lost() {
+                                isBusy = false;
+                            }
+                        });
+    }
+
+    /** What the store lacks when it is read was committed since the replica opened, and is seen. */
+    private final class Page implements PartitionHost.Collector, PartitionHost.ScanEnd {
+        private byte @Nullable [] last;
+        private long micros;
+        private int count;
+
+        void read() {
+            StoreRange range = items.get();
+            byte[] from = lastKey == null ? range.from() : StoreRange.after(lastKey);
+            if (Arrays.compareUnsigned(from, range.to()) >= 0) {
+                hasSeenAll = true;
+                return;
+            }
+            isBusy = true;
+            host.scan(from, range.to(), true, this, this);
+        }
+
+        @Override
+        public boolean collect(byte[] key, byte[] value) {
+            last = key;
+            if (StoreKey.isItem(key)) {
+                micros = Math.max(micros, timestampOf(value));
+            }
+            return ++count < PAGE_ITEMS;
+        }
+
+        /** A write that reads such a value replaces it whatever its timestamp was. */
+        private static long timestampOf(byte[] value) {
+            try {
+                return StoredItem.parse(value).timestampMicros();
+            } catch (MalformedEncodingException _) {
+                return 0;
+            }
+        }
+
+        @Override
+        public void done() {
+            isBusy = false;
+            committedMicros = Math.max(committedMicros, micros);
+            lastKey = last;
+            hasSeenAll = count < PAGE_ITEMS;
+        }
+
+        @Override
+        public void damaged() {
+            isBusy = false;
+        }
+    }
+}
