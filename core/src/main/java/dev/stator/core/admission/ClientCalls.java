@@ -68,7 +68,11 @@ public final class ClientCalls {
     public record Arrival(Envelope envelope, PartitionCall call, int wireBytes, long atNanos) {
         /** Returns what it counts for in the bound on waiting calls. */
         public long memoryBytes() {
-            return wireBytes == 0 ? 0 : (long) CALL_BYTES + wireBytes;
+            long calls =
+                    call.request() instanceof PartitionRequest.WriteBatch(var writes)
+                            ? writes.size()
+                            : 1;
+            return wireBytes == 0 ? 0 : calls * CALL_BYTES + wireBytes;
         }
 
         /** Returns the answer that refuses it. */

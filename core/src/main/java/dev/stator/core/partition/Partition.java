@@ -392,6 +392,7 @@ public final class Partition {
     /** Notes that a replaced range had wrong rows, which the item cache may still hold. */
     public void distrustCache() {
         items.distrust();
+        bound.healed();
     }
 
     /** Returns the last entry that was taken, apart from those of the scrub. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimestampBound {
     static final int PAGE_ITEMS = 256;
+    static final int PAGE_BYTES = 256 << 10;
 
     /** A page takes about as long as the reads of so many writes. */
     static final int WRITES_PER_PAGE = 32;
@@ -46,6 +47,7 @@ final class TimestampBound {
     private boolean hasSeenAll;
     private boolean isBusy;
     private int writesUntilPage;
+    private int healings;
 
     /**
      * @param items supplies the partition's keys, which splits narrow
@@ -88,6 +90,13 @@ final class TimestampBound {
         storedMicros = committedMicros;
     }
 
+    /** Wrong rows were replaced, so the look through the items begins again. */
+    void healed() {
+        healings++;
+        lastKey = null;
+        hasSeenAll = false;
+    }
+
     /** Notes that a blind write has to read. Only a leader that serves may call it. */
     void missed() {
         if (isKnown || isBusy || host.featureLevel() < FeatureLevel.BLIND_WRITES) {
@@ -119,6 +128,8 @@ final class TimestampBound {
         private byte @Nullable [] last;
         private long micros;
         private int count;
+        private int bytes;
+        private final int healingsBefore = healings;
 
         void read() {
             StoreRange range = items.get();
@@ -137,7 +148,13 @@ final class TimestampBound {
             if (StoreKey.isItem(key)) {
                 micros = Math.max(micros, timestampOf(value));
             }
-            return ++count < PAGE_ITEMS;
+            count++;
+            bytes += value.length;
+            return !isFull();
+        }
+
+        private boolean isFull() {
+            return count >= PAGE_ITEMS || bytes >= PAGE_BYTES;
         }
 
         /** A write that reads such a value replaces it whatever its timestamp was. */
@@ -153,8 +170,10 @@ final class TimestampBound {
         public void done() {
             isBusy = false;
             committedMicros = Math.max(committedMicros, micros);
-            lastKey = last;
-            hasSeenAll = count < PAGE_ITEMS;
+            if (healings == healingsBefore) {
+                lastKey = last;
+                hasSeenAll = !isFull();
+            }
         }
 
         @Override

@@ -18,7 +18,8 @@ import java.util.SequencedMap;
 
 /**
  * Sends the writes of one client that share a partition in one call, as far as the router knows the
- * partitions. A write that this call does not end goes on alone.
+ * partitions. A write that this call does not end goes on alone. So does one whose answer may hold
+ * an item, since the size of that is not known.
  */
 final class WriteBatches {
     /** Bounds the items of a call that has several. */
@@ -36,6 +37,7 @@ final class WriteBatches {
     /** Takes a call that has not begun. It begins at once or with {@link #send}. */
     void add(RoutedCall<?> call) {
         if (!(call.request() instanceof PartitionRequest.Write write)
+                || write.wantsItem()
                 || core.featureLevel() < FeatureLevel.WRITE_BATCHES) {
             call.startForClient(client);
             return;

@@ -90,6 +90,11 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             return new Write(key, change, Optional.empty(), false, false, false, true);
         }
 
+        /** Returns whether the answer may hold the item. */
+        public boolean wantsItem() {
+            return before || after || itemOnFailure;
+        }
+
         /** Returns the same write, with the item's former size in its answer. */
         public Write notBlind() {
             return blind ? new Write(key, change, condition, before, after, itemOnFailure) : this;

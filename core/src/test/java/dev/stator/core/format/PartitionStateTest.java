@@ -88,10 +88,10 @@ class PartitionStateTest {
         }
         assertThatThrownBy(() -> PartitionState.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(MalformedEncodingException.class);
-        bytes[0] = 7;
+        bytes[0] = 8;
         assertThatThrownBy(() -> PartitionState.decode(bytes))
                 .isInstanceOf(MalformedEncodingException.class)
-                .hasMessageContaining("version of a replica's state: 7");
+                .hasMessageContaining("version of a replica's state: 8");
     }
 
     @Test

@@ -89,6 +89,33 @@ class BlindWritesTest {
         assertThat(timestampOf("old300")).isEqualTo(50_000_001);
     }
 
+    @Test
+    void aPageOfLargeItemsEndsEarlyAndTheLookGoesOn() {
+        for (int i = 0; i < 3; i++) {
+            leader.call(
+                    Requests.write(
+                            "large" + i,
+                            new PartitionRequest.Change.Put(
+                                    Requests.itemWithText("large" + i, TimestampBound.PAGE_BYTES)),
+                            Optional.empty()));
+        }
+        restart();
+
+        assertThat(writeUntilBounded()).isGreaterThan(3 * TimestampBound.WRITES_PER_PAGE);
+    }
+
+    @Test
+    void healedRowsAreLookedAtAgain() {
+        assertThat(reads(blindPut("a", 1))).isTrue();
+        host.store.put(
+                StoreKey.of(LeaderFixture.TABLE_ID, key("lost")),
+                StoredItem.of(item("lost", 1), 70_000_000, 10).bytes());
+        leader.partition.distrustCache();
+        writeUntilBounded();
+
+        assertThat(bound()).isEqualTo(70_000_000);
+    }
+
     private void restart() {
         leader.partition.close();
         leader.partition = leader.over(new ItemCache(0));

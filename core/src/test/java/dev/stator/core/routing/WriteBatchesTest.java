@@ -20,13 +20,14 @@ import dev.stator.model.key.PlacementKey;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WriteBatchesTest extends RouterFixture {
-    private static final List<Write> WRITES =
+    private List<Write> writes =
             Stream.of("a", "b", "c")
                     .map(pk ->
                             Write.blind(
@@ -52,7 +53,7 @@ class WriteBatchesTest extends RouterFixture {
                         "orders",
                         table ->
                                 context.together(() -> {
-                                    for (Write write : WRITES) {
+                                    for (Write write : writes) {
                                         context.call(
                                                 table.orElseThrow(),
                                                 write.key(),
@@ -60,10 +61,10 @@ class WriteBatchesTest extends RouterFixture {
                                                 outcome -> {
                                                     assertThat(
                                                                     ends.put(
-                                                                            WRITES.indexOf(write),
+                                                                            writes.indexOf(write),
                                                                             outcome))
                                                             .isNull();
-                                                    if (ends.size() == WRITES.size()) {
+                                                    if (ends.size() == writes.size()) {
                                                         context.answer(LittleCluster.DONE);
                                                     }
                                                 });
@@ -85,7 +86,7 @@ class WriteBatchesTest extends RouterFixture {
         cluster.replica = leaderAt(NODE_B, new BatchAnswered(Collections.nCopies(3, WRITTEN)));
         writeAll();
 
-        assertThat(requests()).containsExactly(new WriteBatch(WRITES), new WriteBatch(WRITES));
+        assertThat(requests()).containsExactly(new WriteBatch(writes), new WriteBatch(writes));
         assertThat(ends.values()).containsExactly(DONE, DONE, DONE);
     }
 
@@ -100,7 +101,7 @@ class WriteBatchesTest extends RouterFixture {
         cluster.replica = (_, call) -> call.request() instanceof WriteBatch ? answers : WRITTEN;
         writeAll();
 
-        assertThat(requests()).containsExactly(new WriteBatch(WRITES), WRITES.getLast());
+        assertThat(requests()).containsExactly(new WriteBatch(writes), writes.getLast());
         assertThat(ends.values()).containsExactly(DONE, UNKNOWN, DONE);
     }
 
@@ -110,8 +111,26 @@ class WriteBatchesTest extends RouterFixture {
         writeAll();
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 100);
 
-        assertThat(requests()).containsExactly(new WriteBatch(WRITES));
+        assertThat(requests()).containsExactly(new WriteBatch(writes));
         assertThat(ends.values()).containsExactly(UNKNOWN, UNKNOWN, UNKNOWN);
+    }
+
+    @Test
+    void aWriteWhoseAnswerHoldsAnItemTravelsAlone() {
+        writes =
+                writes.stream()
+                        .map(write ->
+                                new Write(
+                                        write.key(),
+                                        write.change(),
+                                        Optional.empty(),
+                                        true,
+                                        false,
+                                        false))
+                        .toList();
+        writeAll();
+
+        assertThat(requests()).isEqualTo(writes);
     }
 
     @Test
@@ -119,7 +138,7 @@ class WriteBatchesTest extends RouterFixture {
         cluster.featureLevel = FeatureLevel.WRITE_BATCHES - 1;
         writeAll();
 
-        assertThat(requests()).isEqualTo(WRITES.stream().map(Write::notBlind).toList());
+        assertThat(requests()).isEqualTo(writes.stream().map(Write::notBlind).toList());
     }
 
     @Test
@@ -129,6 +148,6 @@ class WriteBatchesTest extends RouterFixture {
         writeAll();
 
         assertThat(requests())
-                .containsExactly(new WriteBatch(WRITES.stream().map(Write::notBlind).toList()));
+                .containsExactly(new WriteBatch(writes.stream().map(Write::notBlind).toList()));
     }
 }
