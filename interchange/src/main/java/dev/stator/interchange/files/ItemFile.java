@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param content of a file that is in memory, which the path then only names; else null
  */
 public record ItemFile(Path path, Options options, @Nullable Bytes content) {
+    private static final Pattern PACKED_NAME =
+            Pattern.compile(".*\\.(gz|zst)", Pattern.CASE_INSENSITIVE);
     private static final Pattern TABLE_NAME =
             Pattern.compile(".*\\.[ct]sv(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
@@ -146,7 +148,13 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     }
 
     /** No bytes are what JSON Lines and the service's data files have for an empty table. */
-    private void checkEmpty(Consumer<String> notes) throws UnreadableFileException {
+    private void checkEmpty(Consumer<String> notes) throws IOException {
+        if (PACKED_NAME.matcher(path.toString()).matches()
+                && Files.isRegularFile(path)
+                && Files.size(path) == 0) {
+            throw new UnreadableFileException(
+                    path.toString(), "has no bytes, so its compression is cut off");
+        }
         boolean isTable =
                 options.format == null
                         ? TABLE_NAME.matcher(path.toString()).matches()

@@ -1,5 +1,6 @@
 package dev.stator.storage.wal;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
@@ -71,6 +72,12 @@ final class WalReplay {
         Segment.deleteUnfinished(disk);
         for (long number : Segment.numbers(disk)) {
             if (number < first || number > last.number) {
+                Invariants.check(
+                        number < groups.oldestNeeded(first)
+                                || (number == last.number + 1 && isUnusedAfter(last.number)),
+                        "a segment is deleted only if no group needs it, or if it was only created",
+                        number,
+                        first);
                 disk.delete(Segment.name(number));
             }
         }

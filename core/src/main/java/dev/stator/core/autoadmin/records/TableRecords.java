@@ -9,8 +9,10 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -113,7 +115,13 @@ public final class TableRecords {
             parts.put(table.record().id(), table.parts());
         }
         read.hollow().forEach(record -> forgetDropped(record, () -> {}));
-        partWriter.delete(read.unused());
+        List<PartName> unused = read.unused();
+        Set<PartName> named = new HashSet<>();
+        parts.values().forEach(each -> named.addAll(each.names()));
+        Invariants.check(
+                unused.stream().noneMatch(named::contains),
+                "a part is deleted that a record names");
+        partWriter.delete(unused);
     }
 
     private TableParts partsOf(TableRecord record) {
