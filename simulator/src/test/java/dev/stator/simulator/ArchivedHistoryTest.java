@@ -48,7 +48,7 @@ class ArchivedHistoryTest {
     @ParameterizedTest
     @CsvSource({
         "SETTLE_ABOVE_PREPARED, 11, archive",
-        "BASE_SKIPS_ITEM, 1, archive",
+        "BASE_SKIPS_ITEM, 6, archive",
         "LOAD_SKIPS_ITEM, 1, restores"
     })
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String checker) {

@@ -43,7 +43,7 @@ public final class StreamReading {
      */
     private static final int EMPTY_PAGES = 10;
 
-    /** Until a shard is read again that had nothing new while clients write. */
+    /** Until a shard is read again that had nothing new. */
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final Workload workload;
@@ -54,6 +54,9 @@ public final class StreamReading {
 
     /** Whether clients write no more. */
     private boolean finishing;
+
+    /** No shard rolls over, so none has empty pages until auto-admin has noted its end. */
+    private boolean isQuick;
 
     private boolean done;
 
@@ -98,6 +101,7 @@ public final class StreamReading {
 
     /** Clients write no more: what is there now is all that there will be. */
     void beQuick() {
+        isQuick = true;
         finishing = true;
     }
 
@@ -262,7 +266,7 @@ public final class StreamReading {
         if (shard.emptyPages < EMPTY_PAGES) {
             shards.add(shard);
         }
-        if (finishing || hasFound) {
+        if (isQuick || hasFound) {
             readNext();
         } else {
             workload.cluster().simulation().after(PAUSE_NANOS, this::readNext);
