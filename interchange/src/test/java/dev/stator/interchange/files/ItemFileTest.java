@@ -105,6 +105,19 @@ class ItemFileTest {
     }
 
     @Test
+    void aCompressedFileWithoutBytesIsCutOff() throws IOException {
+        var options =
+                new ItemFile.Options(
+                        null,
+                        null,
+                        new CsvOptions(null, List.of(), Map.of(), List.of("id"), false));
+        Path cut = Files.createFile(directory.resolve("items.json.gz"));
+
+        assertThatThrownBy(() -> read(cut, options)).hasMessageContaining("cut off");
+        assertThat(read(Files.createFile(directory.resolve("items.json")), options)).isEmpty();
+    }
+
+    @Test
     void gzipIsUnpacked() throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
