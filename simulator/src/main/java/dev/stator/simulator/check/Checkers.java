@@ -17,6 +17,7 @@ import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -219,12 +220,16 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-        return List.of(
-                syncedLogs.watchOf(node, shard),
-                flushes.watchOf(node),
-                feeds.watch(),
-                levels,
-                new GrantChecker(node, violations));
+        List<ShardWatch> watches =
+                new ArrayList<>(
+                        List.of(
+                                syncedLogs.watchOf(node, shard),
+                                flushes.watchOf(node),
+                                feeds.watch(),
+                                levels,
+                                new GrantChecker(node, violations)));
+        watches.addAll(restores.watches());
+        return watches;
     }
 
     @Override

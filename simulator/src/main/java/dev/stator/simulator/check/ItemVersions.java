@@ -1,13 +1,22 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
 import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
+import dev.stator.simulator.cluster.ShardWatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,21 +33,53 @@ import org.jspecify.annotations.Nullable;
  * Every committed version of every item, taken from what replicas give their stores. It shares no
  * code with the spool, and tells what a table held at a timestamp.
  */
-final class ItemVersions {
+final class ItemVersions implements ShardWatch {
     /**
      * A store is not told the timestamp of a delete. It is the partition's highest one where the
      * delete alone has raised that, and otherwise at most that.
      *
      * @param value null for a delete
+     * @param dating the time from which it counts, if that is not its timestamp
      */
-    private record Version(@Nullable StoreValue value, long maxDeleteMicros, boolean isExact) {}
+    private record Version(
+            @Nullable StoreValue value, long maxDeleteMicros, boolean isExact, Dating dating) {}
+
+    private record EntryName(long group, long lsn, Ballot ballot) {}
 
     private final Map<TableId, NavigableMap<PlacementKey, List<Version>>> tables = new HashMap<>();
     private final Map<Long, Long> maxDeleteMicros = new HashMap<>();
 
+    private final Map<EntryName, Dating> datings = new HashMap<>();
+
+    @Override
+    public void written(GroupId group, ReplicaRecord record) {
+        if (record
+                instanceof ReplicaRecord.Progress(GroupRecord.Appended(List<LogEntry> entries))) {
+            for (LogEntry entry : entries) {
+                if (entry.kind() == LogEntry.Kind.COMMAND) {
+                    noteDating(group, entry);
+                }
+            }
+        }
+    }
+
+    private void noteDating(GroupId group, LogEntry entry) {
+        BinaryReader reader = new BinaryReader(entry.payload());
+        var _ = CommandCodec.read(reader);
+        Dating dating = CommandCodec.readDating(reader);
+        if (dating.isPresent()) {
+            datings.put(new EntryName(group.value(), entry.lsn(), entry.ballot()), dating);
+        }
+    }
+
     /** Called when an entry is applied for the first time. */
     void committed(StoreBatch batch) {
-        long highest = PartitionState.decode(batch.state()).maxDeleteMicros();
+        PartitionState state = PartitionState.decode(batch.state());
+        long highest = state.maxDeleteMicros();
+        Dating dating =
+                datings.getOrDefault(
+                        new EntryName(batch.groupId(), batch.appliedLsn(), state.appliedBallot()),
+                        Dating.NONE);
         Long before = maxDeleteMicros.put(batch.groupId(), highest);
         boolean isRaised = before != null && highest > before;
         long deletes =
@@ -51,7 +92,7 @@ final class ItemVersions {
                 StoreValue value = write instanceof StoreWrite.Put put ? put.value() : null;
                 tables.computeIfAbsent(tableOf(write), _ -> new TreeMap<>())
                         .computeIfAbsent(StoreKey.placementKey(write.key()), _ -> new ArrayList<>())
-                        .add(new Version(value, highest, isRaised && deletes == 1));
+                        .add(new Version(value, highest, isRaised && deletes == 1, dating));
             }
         }
     }
@@ -74,7 +115,12 @@ final class ItemVersions {
             StoredItem last = null;
             boolean mayBeDeleted = false;
             for (Version version : items.getOrDefault(key, List.of())) {
-                if (version.value() != null) {
+                if (version.dating().isPresent()) {
+                    if (version.dating().micros() <= micros) {
+                        last = version.value() == null ? null : StoredItem.parse(version.value());
+                        mayBeDeleted = false;
+                    }
+                } else if (version.value() != null) {
                     StoredItem item = StoredItem.parse(version.value());
                     if (item.timestampMicros() <= micros) {
                         last = item;

@@ -12,6 +12,7 @@ import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * with an earlier timestamp, counts too.
  *
  * <ul>
- *   <li>Each key has the last committed change with a timestamp up to the moment.
+ *   <li>Each key has the last committed change with a timestamp up to the moment. A dated entry
+ *       counts from its dating.
  *   <li>By the clients' own history, a restored table has every write that was acknowledged before
  *       the moment, and none that was called after it.
  *   <li>The accounts of transactions add up to nothing, so no transfer is there in part.
@@ -79,6 +81,11 @@ public final class RestoreChecker {
     /** Begins to keep all versions of items. No node may have started yet. */
     public void turnOn() {
         isOn = true;
+    }
+
+    /** Returns what watches the entries that a shard logs. */
+    List<ShardWatch> watches() {
+        return isOn ? List.of(versions) : List.of();
     }
 
     void committed(StoreBatch batch) {
