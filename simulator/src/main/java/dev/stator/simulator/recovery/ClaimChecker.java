@@ -112,7 +112,7 @@ final class ClaimChecker {
             }
         }
         for (Moment moment : promises.moments) {
-            Optional<String> failure = restores.failureOf(moment);
+            Optional<String> failure = failureOf(moment);
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
@@ -124,6 +124,15 @@ final class ClaimChecker {
         }
         promises.tables.forEach(table -> checkWindow(table, listing));
         return lost;
+    }
+
+    /** The gap of a corrected clock may grow over a moment, if the window then shows that. */
+    private Optional<String> failureOf(Moment moment) {
+        return restores.failureOf(moment)
+                .filter(why ->
+                        !(why.contains("clock was wrong")
+                                && promises.followsCorrection(moment)
+                                && !isInWindow(moment, api.archive())));
     }
 
     private static String reported(String loss, boolean isReported) {
@@ -183,7 +192,7 @@ final class ClaimChecker {
     /** Restores a moment. That may fail only if the window lacks it. */
     void check(Moment moment) {
         boolean isClaimed = isInWindow(moment, api.archive());
-        Optional<String> failure = restores.failureOf(moment);
+        Optional<String> failure = failureOf(moment);
         if (isClaimed && !site.hasBoundTaken(moment)) {
             demand(moment + " is in its window", failure);
         }

@@ -77,6 +77,16 @@ final class Promises {
                                         && jump.getValue() < nowMillis);
     }
 
+    /** A new leader within two minutes of a correction cannot know that its gap has ended. */
+    boolean followsCorrection(Moment moment) {
+        long fromMillis = moment.millis() - TimeUnit.MINUTES.toMillis(2);
+        return aheadMillis.entrySet().stream()
+                .anyMatch(jump ->
+                        fromMillis <= jump.getKey()
+                                && jump.getKey() <= moment.millis()
+                                && moment.millis() < jump.getValue());
+    }
+
     /** Returns the earliest moment that a table's period surely covers. */
     static long earliestMillis(Table table, long nowMillis) {
         return nowMillis - TimeUnit.DAYS.toMillis(table.periodDays()) + MARGIN_MILLIS;
