@@ -151,6 +151,7 @@ public final class SystemStore {
                     PartitionRequest.ReadVersion _,
                     PartitionRequest.ReadChanges _,
                     PartitionRequest.FindKeptChanges _,
+                    PartitionRequest.WriteBatch _,
                     PartitionRequest.Expire _ ->
                     throw new AssertionError("of the system group: " + request);
         };
