@@ -81,6 +81,7 @@ public final class Partition {
     private final CommittedItems items;
     private final Writes writes;
     private final Reads reads;
+    private final StreamReads streamReads;
     private final TimestampBound bound;
     private final OwnCommands ownCommands;
     private final LocalIndexes local;
@@ -133,6 +134,7 @@ public final class Partition {
         this.bound = new TimestampBound(host, ownCommands, this::itemKeys, this.state);
         this.writes = new Writes(host, new Writes.Parts(serving, items, rules, bound), descriptor);
         this.reads = new Reads(host, serving, items, local, descriptor);
+        this.streamReads = new StreamReads(host, serving, rules);
         this.expiry = new Expiry(descriptor, host, ownCommands, new Expiring());
         this.takenLsn = appliedLsn;
         this.changedLsn = appliedLsn;
@@ -220,7 +222,7 @@ public final class Partition {
                     reads.get(caller, get);
                 }
             }
-            case PartitionRequest.ReadChanges read -> readChanges(caller, read);
+            case PartitionRequest.ReadChanges read -> streamReads.read(caller, read, takenLsn);
             case PartitionRequest.FindKeptChanges _ -> host.answer(caller, Refusals.NOT_HERE);
             case PartitionRequest.WriteBatch _ ->
                     throw new IllegalArgumentException("the host hands over each write of a batch");
@@ -511,38 +513,6 @@ public final class Partition {
         } else {
             host.answer(caller, refusal);
         }
-    }
-
-    /** Of a leader, all that is committed; else what the node has. */
-    private void readChanges(Caller caller, PartitionRequest.ReadChanges read) {
-        PartitionResponse refusal = read.ofAnyNode() ? null : serving.refusalWithoutRows();
-        if (refusal != null) {
-            host.answer(caller, refusal);
-            return;
-        }
-        long streamShardLsn = rules.streamShardLsn(takenLsn);
-        if (read.isOfEnd()) {
-            host.answer(
-                    caller, new PartitionResponse.ChangesRead(List.of(), takenLsn, streamShardLsn));
-            return;
-        }
-        long after = read.afterLsn();
-        if (!read.ofAnyNode() && after < streamShardLsn && streamShardLsn < read.untilLsn()) {
-            host.answer(caller, new PartitionResponse.StreamShardEnded());
-            return;
-        }
-        if (after < host.forgottenLsn()) {
-            ChangeReading page = new ChangeReading(read);
-            long to = Math.min(read.untilLsn(), serving.appliedLsn());
-            host.readLog(after, to, page, missing -> host.answer(caller, page.page(to, missing)));
-            return;
-        }
-        ChangeReading page = new ChangeReading(read, Bounds.REMEMBERED_CHANGES_BYTES_MAX);
-        boolean more = true;
-        for (long lsn = after + 1; more && lsn <= takenLsn; lsn++) {
-            more = page.offer(host.remembered(lsn));
-        }
-        host.answer(caller, page.page(takenLsn, 0));
     }
 
     /** Null where this replica may evaluate the request. What is prepared can always be ended. */

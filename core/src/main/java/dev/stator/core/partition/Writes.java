@@ -27,9 +27,7 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -81,16 +79,13 @@ final class Writes {
     private final TimestampBound bound;
 
     private final SequencedMap<PlacementKey, KeyQueue> keys = new LinkedHashMap<>();
-    private final ArrayDeque<PendingWrite> proposed = new ArrayDeque<>();
+    private final ProposedWrites proposed;
 
     /** The next steps of batches' writes, for the next flush. */
     private List<Runnable> gathered = List.of();
 
     private final SharedEntry shared = new SharedEntry();
     private boolean isFlushing;
-
-    private long lastProposedLsn;
-    private long pendingBytes;
 
     /** Writes that wait for an item, and answers that depend on a pending write. */
     private int waitingCount;
@@ -104,6 +99,7 @@ final class Writes {
         this.items = parts.items();
         this.rules = parts.rules();
         this.bound = parts.bound();
+        this.proposed = new ProposedWrites(host, serving);
         this.local = rules.local();
         this.collections = new CollectionSizes(local, items, host);
         this.timestamps = new Timestamps(host, partition.group());
@@ -125,10 +121,7 @@ final class Writes {
         if (timestamps.isAhead(prepared.newestMicros())) {
             return OptionalLong.empty();
         }
-        long oldestMicros = prepared.oldestMicros();
-        for (PendingWrite write : proposed) {
-            oldestMicros = Math.min(oldestMicros, write.timestampMicros());
-        }
+        long oldestMicros = Math.min(prepared.oldestMicros(), proposed.oldestMicros());
         long settledMicros = Math.min(wantedMicros, oldestMicros - 1);
         timestamps.settle(settledMicros);
         return OptionalLong.of(settledMicros);
@@ -544,17 +537,16 @@ final class Writes {
             return;
         }
         byte[] command = SharedEntry.commandOf(members);
-        boolean isFull = isFull();
-        OptionalLong lsn = isFull ? OptionalLong.empty() : host.propose(command);
-        lsn.ifPresent(taken -> logged(taken, command));
+        boolean isFull = proposed.isFull();
+        boolean isTaken = !isFull && proposed.propose(command);
         for (SharedEntry.Member member : members) {
-            if (lsn.isEmpty()) {
+            if (!isTaken) {
                 close(member.queue());
                 host.answer(
                         member.caller(), isFull ? Refusals.TOO_MANY_PENDING : host.notProposed());
             } else {
                 PendingWrite write =
-                        pending(member.queue(), command, member.caller(), member.answer());
+                        proposed.add(member.queue(), command, member.caller(), member.answer());
                 write.changesAt(member.timestampMicros());
                 StoredItem image = member.change() instanceof Change.Put put ? put.item() : null;
                 changed(write, image, member.timestampMicros(), Optional.empty());
@@ -581,37 +573,18 @@ final class Writes {
      */
     private @Nullable PendingWrite propose(
             KeyQueue queue, Caller caller, byte[] command, Served answer) {
-        if (isFull()) {
+        if (proposed.isFull()) {
             host.answer(caller, Refusals.TOO_MANY_PENDING);
             return null;
         }
-        OptionalLong lsn = host.propose(command);
-        if (lsn.isEmpty()) {
+        if (!proposed.propose(command)) {
             // A coordinator takes any word but this for the end of what is prepared.
             host.answer(
                     caller,
                     answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed());
             return null;
         }
-        logged(lsn.getAsLong(), command);
-        return pending(queue, command, caller, answer);
-    }
-
-    private boolean isFull() {
-        return proposed.size() >= Bounds.PENDING_WRITES_MAX
-                || pendingBytes >= Bounds.PENDING_BYTES_MAX;
-    }
-
-    /** Adds a write of the entry that was logged last. */
-    private PendingWrite pending(KeyQueue queue, byte[] command, Caller caller, Served answer) {
-        PendingWrite write = new PendingWrite(lastProposedLsn, queue, command, caller, answer);
-        proposed.add(write);
-        queue.proposed(write, queue.image());
-        CollectionSizes.Collection collection = queue.collection();
-        if (collection != null) {
-            collection.proposed(write, collection.bytes());
-        }
-        return write;
+        return proposed.add(queue, command, caller, answer);
     }
 
     /** The command that was proposed changes the item, and its collection with it. */
@@ -649,16 +622,6 @@ final class Writes {
                 && effect.collectionBytes() > host.collectionBytesMax();
     }
 
-    private void logged(long lsn, byte[] command) {
-        Invariants.check(
-                lsn > lastProposedLsn && lsn > serving.ballotStartLsn(),
-                "the log does not go forward",
-                lsn,
-                lastProposedLsn);
-        lastProposedLsn = lsn;
-        pendingBytes += command.length;
-    }
-
     /** Whether no write is proposed, or waits for its item. */
     boolean isIdle() {
         return keys.isEmpty() && proposed.isEmpty();
@@ -670,7 +633,7 @@ final class Writes {
 
     /** The last write of this ballot; zero where there was none. */
     long lastProposedLsn() {
-        return lastProposedLsn;
+        return proposed.lastLsn();
     }
 
     Timestamps timestamps() {
@@ -679,29 +642,14 @@ final class Writes {
 
     /** An entry of the log is committed: what it answers can leave. */
     void committed(LogEntry entry) {
-        PendingWrite next = proposed.peek();
-        if (next == null || entry.lsn() < next.lsn()) {
-            Invariants.check(
-                    entry.kind() != LogEntry.Kind.COMMAND
-                            || entry.lsn() <= serving.ballotStartLsn(),
-                    "a command in the leader's ballot that it did not propose",
-                    entry,
-                    serving.ballotStartLsn());
-            return;
-        }
-        Invariants.check(
-                entry.lsn() == next.lsn() && Arrays.equals(entry.payload(), next.command()),
-                "another command is committed than was proposed",
-                entry,
-                next.lsn());
-        pendingBytes -= next.command().length;
-        for (; next != null && next.lsn() == entry.lsn(); next = proposed.peek()) {
-            proposed.remove();
-            prepared.committed(next.key().key(), next.lsn());
-            answer(next);
-            if (next.key().newest() == next) {
-                close(next.key());
-            }
+        proposed.committed(entry, this::committed);
+    }
+
+    private void committed(PendingWrite write) {
+        prepared.committed(write.key().key(), write.lsn());
+        answer(write);
+        if (write.key().newest() == write) {
+            close(write.key());
         }
     }
 
@@ -729,7 +677,7 @@ final class Writes {
         gathered = List.of();
         prepared.abandon();
         collections.abandon();
-        for (PendingWrite write : proposed) {
+        for (PendingWrite write : proposed.abandon()) {
             List<PendingWrite.Answer> dependents = write.dependents();
             waitingCount -= dependents.size();
             host.answer(write.answer().caller(), INDETERMINATE);
@@ -737,9 +685,7 @@ final class Writes {
                 host.answer(dependent.caller(), Refusals.LEADERSHIP_LOST);
             }
         }
-        proposed.clear();
-        pendingBytes = 0;
-        lastProposedLsn = 0; // The next leader may give these LSNs away once more.
+
         for (KeyQueue queue : queues) {
             queue.abandon();
             answerWaiting(queue, Refusals.LEADERSHIP_LOST);

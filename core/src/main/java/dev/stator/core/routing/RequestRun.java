@@ -15,14 +15,12 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToRange;
 import dev.stator.core.wire.Quotas;
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
@@ -191,7 +189,7 @@ final class RequestRun implements OperationContext {
             PlacementKey key,
             PartitionRequest<R> asked,
             Consumer<Outcome<R>> then) {
-        PartitionRequest<R> request = sendable(table, asked);
+        PartitionRequest<R> request = tolls.chargeable(table, asked);
         Answer<Outcome<R>> answer = new Answer<>(then);
         RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
         RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, toll, answer);
@@ -200,18 +198,6 @@ final class RequestRun implements OperationContext {
         if (ask(call, answer)) {
             admit(call, toll, receiver);
         }
-    }
-
-    /** Throttling charges a write by the item's former size too. */
-    @SuppressWarnings("unchecked") // Both writes have the same type of answer.
-    private <R extends PartitionResponse.Served> PartitionRequest<R> sendable(
-            TableDescriptor table, PartitionRequest<R> request) {
-        return request instanceof PartitionRequest.Write write
-                        && write.blind()
-                        && (core.featureLevel() < FeatureLevel.BLIND_WRITES
-                                || core.throttling().modeOf(table) != ThrottlingMode.OFF)
-                ? (PartitionRequest<R>) write.notBlind()
-                : request;
     }
 
     @Override

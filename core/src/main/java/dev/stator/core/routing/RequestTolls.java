@@ -9,6 +9,7 @@ import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ThrottlingMode;
@@ -43,6 +44,20 @@ final class RequestTolls {
                 request instanceof BatchGetItemRequest
                         || request instanceof BatchWriteItemRequest
                         || request instanceof BatchExecuteStatementRequest;
+    }
+
+    /**
+     * Returns a request as it is sent. Throttling charges a write by the item's former size too.
+     */
+    @SuppressWarnings("unchecked") // Both writes have the same type of answer.
+    <R extends PartitionResponse.Served> PartitionRequest<R> chargeable(
+            TableDescriptor table, PartitionRequest<R> request) {
+        return request instanceof PartitionRequest.Write write
+                        && write.blind()
+                        && (core.featureLevel() < FeatureLevel.BLIND_WRITES
+                                || core.throttling().modeOf(table) != ThrottlingMode.OFF)
+                ? (PartitionRequest<R>) write.notBlind()
+                : request;
     }
 
     Toll newToll() {
