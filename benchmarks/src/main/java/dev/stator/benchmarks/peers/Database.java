@@ -1,6 +1,7 @@
 package dev.stator.benchmarks.peers;
 
 import dev.stator.tools.load.BenchException;
+import dev.stator.tools.load.Tables;
 import dev.stator.tools.load.Tally;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
@@ -19,8 +20,22 @@ interface Database extends AutoCloseable {
     /** Writes the items with an index from {@code from} to before {@code to}, in batches. */
     void load(long from, long to) throws InterruptedException, BenchException;
 
+    /**
+     * Loads the workload's own table, if it has one. Returns false if the system lacks the
+     * workload.
+     */
+    default boolean prepare(Workload workload, long keys)
+            throws IOException, InterruptedException, BenchException {
+        return workload.form() == Tables.Form.ITEMS && workload != Workload.TRANSACT;
+    }
+
+    /** Who leads the table, and whom the client asks. */
+    default String leaders() throws InterruptedException {
+        return "one leader, which the client asks";
+    }
+
     /** Keeps all connections busy with a workload for that time. */
-    Tally run(Workload workload, long nanos) throws InterruptedException, BenchException;
+    Tally run(Workload workload, long keys, long nanos) throws InterruptedException, BenchException;
 
     /** Closes the client. The processes belong to their {@link Members}. */
     @Override

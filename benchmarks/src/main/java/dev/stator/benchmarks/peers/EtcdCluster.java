@@ -1,12 +1,13 @@
 package dev.stator.benchmarks.peers;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.load.ItemForm;
 import dev.stator.tools.load.Operation;
 import dev.stator.tools.load.Tally;
-import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -29,10 +30,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +58,10 @@ final class EtcdCluster implements Database {
     private final Programs.Program program;
     private final Members members;
     private final Plan.Size size;
+    private final int[] fieldBytes;
     private final int valueBytes;
     private final int batchItems;
-    private final ValueText values = new ValueText(new SplittableRandom(1));
+
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final Callers callers;
     private volatile KVGrpc.KVStub leader;
@@ -68,7 +70,9 @@ final class EtcdCluster implements Database {
         this.program = program;
         this.members = members;
         this.size = size;
-        this.valueBytes = size.itemBytes() - ItemForm.key(0).length();
+        this.fieldBytes = ItemForm.fieldSizesBytes(size.itemBytes());
+        this.valueBytes =
+                IntStream.of(fieldBytes).sum() + fieldBytes.length * ItemForm.field(0).length();
         this.batchItems = Math.min(BATCH_ITEMS_MAX, BATCH_BYTES_MAX / size.itemBytes());
         for (int member = 0; member < Members.COUNT; member++) {
             InetSocketAddress address =
@@ -162,15 +166,19 @@ final class EtcdCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long nanos) throws InterruptedException, BenchException {
+    public Tally run(Workload workload, long keys, long nanos)
+            throws InterruptedException, BenchException {
         members.await("a leader of etcd", this::findLeader);
-        return callers.run(workload, size.keys(), nanos);
+        return callers.run(workload, keys, nanos);
     }
 
     private void send(Callers.Request request, Callers.Outcome outcome) {
         KVGrpc.KVStub stub = leader.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         switch (request.operation()) {
-            case PUT, UPDATE -> stub.put(put(request.key()), new Answer<>(outcome, _ -> null));
+            case PUT, UPDATE ->
+                    stub.put(
+                            put(request.key(), ThreadLocalRandom.current()),
+                            new Answer<>(outcome, _ -> null));
             case GET_STRONG, GET_EVENTUAL -> {
                 ByteString key = key(request.key());
                 stub.range(
@@ -182,12 +190,15 @@ final class EtcdCluster implements Database {
             }
             case BATCH_WRITE -> {
                 TxnRequest.Builder batch = TxnRequest.newBuilder();
-                for (int i = 0; i < request.items(); i++) {
-                    batch.addSuccess(RequestOp.newBuilder().setRequestPut(put(request.key() + i)));
+                for (long key = request.key(); key < request.key() + request.items(); key++) {
+                    batch.addSuccess(
+                            RequestOp.newBuilder()
+                                    .setRequestPut(put(key, ItemForm.loadedValues(key))));
                 }
                 stub.txn(batch.build(), new Answer<>(outcome, _ -> null));
             }
-            case QUERY -> throw new IllegalArgumentException("the peers are not asked queries");
+            case QUERY, TRANSACT, PUT_INDEXED ->
+                    throw new IllegalArgumentException("only Stator is asked for " + request);
         }
     }
 
@@ -195,9 +206,16 @@ final class EtcdCluster implements Database {
         return ByteString.copyFromUtf8(ItemForm.key(index));
     }
 
-    private PutRequest put(long key) {
+    /** The value has the names and values of the fields, one after the other. */
+    private PutRequest put(long key, RandomGenerator random) {
         byte[] value = new byte[valueBytes];
-        values.copy(ThreadLocalRandom.current(), value, 0, valueBytes);
+        int offset = 0;
+        for (int i = 0; i < fieldBytes.length; i++) {
+            byte[] name = ItemForm.field(i).getBytes(US_ASCII);
+            System.arraycopy(name, 0, value, offset, name.length);
+            size.values().copy(random, value, offset + name.length, fieldBytes[i]);
+            offset += name.length + fieldBytes[i];
+        }
         return PutRequest.newBuilder()
                 .setKey(key(key))
                 .setValue(UnsafeByteOperations.unsafeWrap(value))

@@ -6,6 +6,8 @@ import java.util.Locale;
 /** The systems that are compared, in the order of the report. */
 enum Kind {
     STATOR,
+    /** Another build of Stator, such as a release. */
+    BASELINE,
     ETCD,
     MONGODB;
 
@@ -20,6 +22,8 @@ enum Kind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "the systems are stator, etcd and mongodb, not '" + label + "'"));
+                                "the systems are stator, baseline, etcd and mongodb, not '"
+                                        + label
+                                        + "'"));
     }
 }

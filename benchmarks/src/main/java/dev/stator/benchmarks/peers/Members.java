@@ -35,6 +35,7 @@ final class Members {
     private final Path directory;
     private final List<Integer> ports;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private final List<ProcessClock> clocks = new CopyOnWriteArrayList<>();
     private boolean isStopped;
 
     /** Something to wait for. An IOException counts as "not yet". */
@@ -125,6 +126,7 @@ final class Members {
                         .redirectOutput(log(processes.size()).toFile());
         builder.environment().putAll(environment);
         processes.add(builder.start());
+        clocks.add(ProcessClock.of(processes.getLast().pid()));
     }
 
     /** Waits for something that the members do when they start. */
@@ -175,9 +177,12 @@ final class Members {
 
     /** The processor time of all members so far. */
     long processorNanos() {
-        return processes.stream()
-                .mapToLong(process -> ProcessClock.of(process.pid()).nanos().orElse(0L))
-                .sum();
+        return clocks.stream().mapToLong(clock -> clock.nanos().orElse(0L)).sum();
+    }
+
+    /** The part of it that JIT compilers took; empty where the members have none. */
+    Optional<Long> compilerNanos() {
+        return clocks.stream().flatMap(clock -> clock.compilerNanos().stream()).reduce(Long::sum);
     }
 
     /** What all members have read from the disk so far, past the page cache (proc_pid_io(5)). */

@@ -15,7 +15,6 @@ import com.mongodb.client.model.ReplaceOptions;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.load.ItemForm;
 import dev.stator.tools.load.Tally;
-import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,10 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -59,7 +58,7 @@ final class MongoCluster implements Database {
     private final Plan.Size size;
     private final int[] fieldBytes;
     private final int batchItems;
-    private final ValueText values = new ValueText(new SplittableRandom(1));
+
     private final List<ExecutorService> threads = new ArrayList<>();
     private final Callers callers;
     private final MongoClient client;
@@ -185,24 +184,26 @@ final class MongoCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long nanos) throws InterruptedException {
-        return callers.run(workload, size.keys(), nanos);
+    public Tally run(Workload workload, long keys, long nanos) throws InterruptedException {
+        return callers.run(workload, keys, nanos);
     }
 
     /** Carries out a request; null if the answer is right. */
     private @Nullable String errorOf(Callers.Request request) {
         BsonDocument key = key(request.key());
+        RandomGenerator random = ThreadLocalRandom.current();
         try {
             return switch (request.operation()) {
                 case PUT -> {
-                    written.replaceOne(key, item(request.key()), UPSERT);
+                    written.replaceOne(key, item(request.key(), random), UPSERT);
                     yield null;
                 }
                 case UPDATE -> {
                     BsonDocument set =
                             new BsonDocument(
                                     "$set",
-                                    new BsonDocument(ItemForm.field(0), text(fieldBytes[0])));
+                                    new BsonDocument(
+                                            ItemForm.field(0), text(fieldBytes[0], random)));
                     yield written.updateOne(key, set).getMatchedCount() == 1 ? null : "ItemMissing";
                 }
                 case GET_STRONG -> errorOfRead(consistent, key);
@@ -210,12 +211,13 @@ final class MongoCluster implements Database {
                 case BATCH_WRITE -> {
                     written.insertMany(
                             LongStream.range(request.key(), request.key() + request.items())
-                                    .mapToObj(this::item)
+                                    .mapToObj(index -> item(index, ItemForm.loadedValues(index)))
                                     .toList(),
                             UNORDERED);
                     yield null;
                 }
-                case QUERY -> throw new IllegalArgumentException("the peers are not asked queries");
+                case QUERY, TRANSACT, PUT_INDEXED ->
+                        throw new IllegalArgumentException("only Stator is asked for " + request);
             };
         } catch (MongoBulkWriteException e) {
             // A batch that is sent again finds items of its first attempt.
@@ -247,17 +249,17 @@ final class MongoCluster implements Database {
         return new BsonDocument(ID, new BsonString(ItemForm.key(index)));
     }
 
-    private BsonDocument item(long index) {
+    private BsonDocument item(long index, RandomGenerator random) {
         BsonDocument item = key(index);
         for (int i = 0; i < fieldBytes.length; i++) {
-            item.append(ItemForm.field(i), text(fieldBytes[i]));
+            item.append(ItemForm.field(i), text(fieldBytes[i], random));
         }
         return item;
     }
 
-    private BsonString text(int length) {
+    private BsonString text(int length, RandomGenerator random) {
         byte[] text = new byte[length];
-        values.copy(ThreadLocalRandom.current(), text, 0, length);
+        size.values().copy(random, text, 0, length);
         return new BsonString(new String(text, US_ASCII));
     }
 

@@ -56,16 +56,16 @@ public final class PeersCommand {
             return help;
         }
         Plan plan;
-        List<Plan.Size> sizes;
+        Plan.Size size;
         try {
             plan = options.plan();
-            sizes = options.sizes();
+            size = options.size();
         } catch (IllegalArgumentException e) {
             note("bench-peers: " + e.getMessage());
             return USAGE;
         }
         try {
-            return compare(plan, sizes) ? 0 : FAILED;
+            return compare(plan, size) ? 0 : FAILED;
         } catch (BenchException e) {
             note("bench-peers: " + e.getMessage());
         } catch (IOException e) {
@@ -82,11 +82,12 @@ public final class PeersCommand {
         }
     }
 
-    private boolean compare(Plan plan, List<Plan.Size> sizes)
+    private boolean compare(Plan plan, Plan.Size size)
             throws IOException, InterruptedException, BenchException {
         Path root = Path.of(environment.getOrDefault("BENCH_ROOT", ".")).toAbsolutePath();
         for (Kind kind : plan.kinds()) {
-            programs.put(kind, new Programs(root, environment, this::note).of(kind));
+            programs.put(
+                    kind, new Programs(root, environment, this::note).of(kind, options.baseline()));
         }
         // The driver logs every connection, and every member that is not up yet.
         if (LoggerFactory.getLogger("org.mongodb.driver") instanceof Logger driver) {
@@ -94,19 +95,16 @@ public final class PeersCommand {
         }
         // gRPC logs what it finds out about the platform.
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
-        boolean isSound = true;
         try (Workspace workspace = new Workspace(options.directory())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(workspace)));
-            for (Plan.Size size : sizes) {
-                Contest.Outcome outcome =
-                        new Contest(plan, size, workspace, this::note).run(this::database);
-                if (!isStopped) {
-                    out.println(outcome.report());
-                }
-                isSound &= outcome.isSound();
-            }
+            return new Contest(plan, size, workspace, this::note, this::report).run(this::database);
         }
-        return isSound;
+    }
+
+    private void report(String line) {
+        if (!isStopped) {
+            out.println(line);
+        }
     }
 
     private void stop(Workspace workspace) {
@@ -121,7 +119,7 @@ public final class PeersCommand {
     private Database database(Kind kind, Members members, Plan.Size size) {
         Programs.Program program = Objects.requireNonNull(programs.get(kind));
         return switch (kind) {
-            case STATOR -> new StatorCluster(program, members, size);
+            case STATOR, BASELINE -> new StatorCluster(program, members, size);
             case ETCD -> new EtcdCluster(program, members, size);
             case MONGODB -> new MongoCluster(program, members, size);
         };

@@ -1,22 +1,18 @@
 package dev.stator.benchmarks.peers;
 
 import dev.stator.tools.load.Tables;
+import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The command line of bin/bench-peers. A wrong value is an IllegalArgumentException. */
 final class PeersOptions {
-    private static final Map<Kind, Integer> WARM_UP_SECONDS =
-            Map.of(Kind.STATOR, 40, Kind.ETCD, 12, Kind.MONGODB, 16);
     private static final int SECONDS_MAX = 86_400;
     private static final int ROUNDS_MAX = 1_000;
     private static final int CONNECTIONS_MAX = 4_096;
@@ -29,20 +25,30 @@ final class PeersOptions {
     private final CommandSpec spec =
             CommandSpec.create().name("bin/bench-peers").mixinStandardHelpOptions(true);
     private final OptionSpec systems =
-            option("--systems", "LIST", "Which take part.", "stator,etcd,mongodb");
+            option(
+                    "--systems",
+                    "LIST",
+                    "Which take part, of stator, baseline, etcd and mongodb.",
+                    "stator,etcd,mongodb");
     private final OptionSpec keys =
             option(
                     "--keys",
                     "LIST",
-                    "Sizes of the table; each gets clusters of its own.",
+                    "Sizes that the table grows through. Each is measured before the next is loaded.",
                     "3000,2000000");
     private final OptionSpec workload =
             option(
                     "--workload",
                     "LIST",
-                    "Of write, get, get-eventual, update (uniform keys) and a, b, c (YCSB, Zipfian keys).",
+                    "Of write, get, get-eventual, update (uniform keys) and a, b, c (YCSB, Zipfian keys). For Stator also transact, and at the smallest size query and write-indexed.",
                     "write,get,a,b");
     private final OptionSpec itemBytes = option("--item-bytes", "N", "Size of an item.", "900");
+    private final OptionSpec values =
+            option(
+                    "--values",
+                    "KIND",
+                    "What items hold: words, which compress as JSON does, or random.",
+                    "words");
     private final OptionSpec connections =
             option("--connections", "N", "Requests under way at a time.", "32");
     private final OptionSpec memory =
@@ -54,14 +60,9 @@ final class PeersOptions {
     private final OptionSpec warmUp =
             option(
                     "--warm-up",
-                    "S|SYSTEM=S,...",
-                    "Seconds of warm-up at each size.",
-                    "stator="
-                            + WARM_UP_SECONDS.get(Kind.STATOR)
-                            + ",etcd="
-                            + WARM_UP_SECONDS.get(Kind.ETCD)
-                            + ",mongodb="
-                            + WARM_UP_SECONDS.get(Kind.MONGODB));
+                    "S",
+                    "Longest warm-up of a system; a quarter of that before each workload. It ends when the JIT compilers take under 5 %% of the servers' time.",
+                    "180");
     private final OptionSpec duration = option("--duration", "S", "Seconds of each turn.", "4");
     private final OptionSpec rounds =
             option("--rounds", "N", "Turns of each system and workload.", "3");
@@ -69,7 +70,7 @@ final class PeersOptions {
             option(
                     "--load-limit",
                     "S",
-                    "A system whose load takes longer is left out at that size.",
+                    "A system whose load takes longer is left out from that size on.",
                     "600");
     private final OptionSpec settle =
             option(
@@ -82,10 +83,18 @@ final class PeersOptions {
                     .type(Path.class)
                     .paramLabel("DIR")
                     .description(
-                            "Keep the loaded clusters there, and use those of earlier runs. Default: a temporary directory.")
+                            "Keep the loaded clusters there, and use those of earlier runs for the largest size. Default: a temporary directory.")
+                    .build();
+
+    private final OptionSpec baseline =
+            OptionSpec.builder("--baseline")
+                    .type(Path.class)
+                    .paramLabel("PROGRAM")
+                    .description("The stator command of another build, for the system baseline.")
                     .build();
 
     PeersOptions() {
+        spec.addOption(baseline);
         spec.addOption(directory);
         spec.usageMessage()
                 .sortOptions(false)
@@ -123,53 +132,49 @@ final class PeersOptions {
         return Optional.ofNullable(directory.getValue());
     }
 
+    Optional<Path> baseline() {
+        return Optional.ofNullable(baseline.getValue());
+    }
+
     Plan plan() {
+        List<Kind> kinds = list(systems).stream().map(Kind::of).sorted().toList();
+        if (kinds.contains(Kind.BASELINE) != baseline().isPresent()) {
+            throw new IllegalArgumentException(
+                    "--baseline and the system baseline need each other");
+        }
         return new Plan(
-                list(systems).stream().map(Kind::of).sorted().toList(),
+                kinds,
+                keys(),
                 list(workload).stream().map(PeersOptions::workload).toList(),
                 new Plan.Timing(
-                        warmUp(),
+                        seconds(warmUp, 0),
                         seconds(duration, 1),
                         number(rounds, 1, ROUNDS_MAX),
                         seconds(loadLimit, 1),
                         seconds(settle, 0)));
     }
 
-    List<Plan.Size> sizes() {
-        List<Plan.Size> sizes = new ArrayList<>();
-        for (String count : list(keys)) {
-            sizes.add(
-                    new Plan.Size(
-                            number(keys, count, 1, Integer.MAX_VALUE),
-                            number(itemBytes, Tables.ITEM_BYTES_MIN, Tables.ITEM_BYTES_MAX),
-                            number(connections, 1, CONNECTIONS_MAX),
-                            number(memory, MEMORY_MEBIBYTES_MIN, MEMORY_MEBIBYTES_MAX)));
-        }
-        return sizes;
+    private List<Long> keys() {
+        return list(keys).stream()
+                .map(count -> (long) number(keys, count, 1, Integer.MAX_VALUE))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    Plan.Size size() {
+        return new Plan.Size(
+                keys().getLast(),
+                number(itemBytes, Tables.ITEM_BYTES_MIN, Tables.ITEM_BYTES_MAX),
+                ValueText.of(values.getValue()),
+                number(connections, 1, CONNECTIONS_MAX),
+                number(memory, MEMORY_MEBIBYTES_MIN, MEMORY_MEBIBYTES_MAX));
     }
 
     private static Workload workload(String label) {
         return Workload.of(label)
-                .filter(found -> found != Workload.QUERY)
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "there is no workload '" + label + "' for the peers"));
-    }
-
-    private Map<Kind, Duration> warmUp() {
-        Map<Kind, Duration> all = new EnumMap<>(Kind.class);
-        WARM_UP_SECONDS.forEach((kind, seconds) -> all.put(kind, Duration.ofSeconds(seconds)));
-        for (String part : list(warmUp)) {
-            int equals = part.indexOf('=');
-            Duration length =
-                    Duration.ofSeconds(number(warmUp, part.substring(equals + 1), 0, SECONDS_MAX));
-            if (equals < 0) {
-                all.replaceAll((_, _) -> length);
-            } else {
-                all.put(Kind.of(part.substring(0, equals)), length);
-            }
-        }
-        return all;
+                .orElseThrow(
+                        () -> new IllegalArgumentException("there is no workload '" + label + "'"));
     }
 
     private static List<String> list(OptionSpec option) {

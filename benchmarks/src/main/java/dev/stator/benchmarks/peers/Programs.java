@@ -24,10 +24,12 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
     /** A program, and the first line of what it says to {@code --version}. */
     record Program(Path path, String version) {}
 
-    Program of(Kind kind) throws IOException, InterruptedException, BenchException {
+    Program of(Kind kind, Optional<Path> baseline)
+            throws IOException, InterruptedException, BenchException {
         Path path =
                 switch (kind) {
                     case STATOR -> root.resolve("stator");
+                    case BASELINE -> baseline.orElseThrow().toAbsolutePath();
                     case ETCD -> peer("etcd", "etcd");
                     case MONGODB -> peer("mongod", "mongodb");
                 };
@@ -37,7 +39,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
                         .lines()
                         .filter(line -> line.matches(".*[0-9]\\.[0-9].*"))
                         .findFirst()
-                        .orElse("unknown version");
+                        .orElse(path.toString());
         return new Program(path, version);
     }
 

@@ -1,9 +1,11 @@
 package dev.stator.benchmarks.peers;
 
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.ControlClient;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.load.BenchClient;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.load.Driver;
@@ -22,15 +24,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Three processes of {@code stator node} with an on-demand table, driven by the client of {@code
- * stator bench}. The connections are spread over the nodes, as by a load balancer.
+ * stator bench}. The connections are spread over the nodes, as by a load balancer. The nodes check
+ * signatures.
  */
 final class StatorCluster implements Database {
-    private static final Credentials CREDENTIALS =
-            new Credentials("any", "any", "us-east-1", "dynamodb");
+    private static final String KEY = "BENCH";
+    private static final int CALL_TIMEOUT_SECONDS = 30;
+    private static final Pattern LEADER =
+            Pattern.compile("\"Table\":\"bench-items\",\"Leader\":\"(\\w+)\"");
+
+    private final String secret = UUID.randomUUID().toString();
+    private final Credentials credentials = signedBy(secret);
 
     private final Programs.Program program;
     private final Members members;
@@ -46,7 +58,7 @@ final class StatorCluster implements Database {
         this.program = program;
         this.members = members;
         this.size = size;
-        this.tables = new Tables("bench", size.itemBytes());
+        this.tables = new Tables("bench", size.itemBytes(), size.values());
         this.endpoints =
                 IntStream.range(0, Members.COUNT)
                         .mapToObj(member ->
@@ -54,13 +66,21 @@ final class StatorCluster implements Database {
                                         "stator",
                                         URI.create("http://" + members.clientAddress(member))))
                         .toList();
-        this.client = new BenchClient(List.of(loop), endpoints, CREDENTIALS, Progress.NONE);
-        this.loader = new TableLoader(client, tables, false, random);
+        this.client = new BenchClient(List.of(loop), endpoints, credentials, Progress.NONE);
+        this.loader = new TableLoader(client, tables, Tables.Form.ITEMS);
+    }
+
+    private static Credentials signedBy(String secret) {
+        return new Credentials(KEY, secret, "us-east-1", "dynamodb");
     }
 
     @Override
     public void start() throws IOException, InterruptedException, BenchException {
         Path file = Files.writeString(members.directory().resolve("cluster.yaml"), clusterFile());
+        // A compiler thread that ends would take its processor time out of sight.
+        String options =
+                System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "")
+                        + " -XX:-UseDynamicNumberOfCompilerThreads";
         for (int member = 0; member < Members.COUNT; member++) {
             members.start(
                     List.of(
@@ -70,21 +90,68 @@ final class StatorCluster implements Database {
                             file.toString(),
                             "--name",
                             Members.name(member)),
-                    Map.of("STATOR_MEMORY", size.memoryMebibytes() + "m"));
+                    Map.of(
+                            "STATOR_MEMORY",
+                            size.memoryMebibytes() + "m",
+                            "JDK_JAVA_OPTIONS",
+                            options));
         }
         for (Endpoint endpoint : endpoints) {
-            ControlClient control = new ControlClient(loop, endpoint, CREDENTIALS);
+            ControlClient control = new ControlClient(loop, endpoint, credentials);
             members.await(
                     "Stator at " + endpoint.uri(),
                     () -> control.call("ListTables", "{}").isSuccess());
+            ControlClient.Result wrong =
+                    new ControlClient(loop, endpoint, signedBy("wrong")).call("ListTables", "{}");
+            if (!wrong.errorType().equals("InvalidSignatureException")) {
+                throw new BenchException(
+                        endpoint.uri() + " does not refuse a wrong secret: " + wrong.text());
+            }
         }
         client.connect(new Driver.Settings(size.connections(), TIMEOUT_MILLIS));
         loader.create();
+        members.await("leaders on all nodes", () -> leadersByNode().size() == Members.COUNT);
+    }
+
+    private Map<String, Long> leadersByNode() throws IOException, InterruptedException {
+        try (WaitingClient admin =
+                new WaitingClient(loop, endpoints.getFirst(), credentials, CALL_TIMEOUT_SECONDS)) {
+            return LEADER.matcher(new AdminClient(admin).ask("ListGroups", "{}"))
+                    .results()
+                    .collect(
+                            Collectors.groupingBy(
+                                    found -> found.group(1), TreeMap::new, Collectors.counting()));
+        }
+    }
+
+    @Override
+    public String leaders() throws InterruptedException {
+        try {
+            return "leaders of partitions by node "
+                    + leadersByNode()
+                    + "; the client asks any node";
+        } catch (IOException e) {
+            return "leaders unknown: " + e.getMessage();
+        }
+    }
+
+    @Override
+    public boolean prepare(Workload workload, long keys)
+            throws IOException, InterruptedException, BenchException {
+        if (workload.form() != Tables.Form.ITEMS) {
+            TableLoader own = new TableLoader(client, tables, workload.form());
+            own.create();
+            own.write(0, keys);
+        }
+        return true;
     }
 
     /** The paths of the data directories start at the directory of the file. */
     private String clusterFile() {
-        StringBuilder text = new StringBuilder("nodes:\n");
+        StringBuilder text =
+                new StringBuilder(
+                        "credentials: [{accessKeyId: %s, secretAccessKey: \"%s\", operator: true}]\nnodes:\n"
+                                .formatted(KEY, secret));
         for (int member = 0; member < Members.COUNT; member++) {
             String name = Members.name(member);
             text.append(
@@ -104,7 +171,7 @@ final class StatorCluster implements Database {
         return program.version()
                 + "; "
                 + size.memoryMebibytes()
-                + " MiB a process; connections to all three nodes; batches of 25";
+                + " MiB a process; a wrong secret is refused; batches of 25";
     }
 
     @Override
@@ -113,9 +180,10 @@ final class StatorCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long nanos) throws InterruptedException, BenchException {
+    public Tally run(Workload workload, long keys, long nanos)
+            throws InterruptedException, BenchException {
         RequestSource.KeySpace space =
-                new RequestSource.KeySpace(size.keys(), Plan.distribution(workload));
+                new RequestSource.KeySpace(keys, Plan.distribution(workload));
         List<RequestSource> sources = new ArrayList<>();
         for (int i = 0; i < client.drivers(); i++) {
             sources.add(RequestSource.of(workload, tables, space, random.split()));

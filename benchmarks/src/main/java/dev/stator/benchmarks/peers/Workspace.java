@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * from the thread that handles Ctrl-C. A kept one keeps the clusters that are loaded whole.
  */
 final class Workspace implements AutoCloseable {
-    /** The file whose presence says that a cluster has all its items. It tells their rate. */
+    /** The file whose presence says that a cluster has all its items. */
     private static final String LOADED = "loaded";
 
     private static final Duration CLEAN_STOP_LIMIT = Duration.ofSeconds(30);
@@ -52,7 +52,15 @@ final class Workspace implements AutoCloseable {
         if (isClosed) {
             throw new IOException("the run was stopped");
         }
-        Path own = directory.resolve(kind.label() + "-" + size.keys() + "x" + size.itemBytes());
+        Path own =
+                directory.resolve(
+                        kind.label()
+                                + "-"
+                                + size.keys()
+                                + "x"
+                                + size.itemBytes()
+                                + "-"
+                                + size.values().label());
         if (!Files.exists(own.resolve(LOADED))) {
             delete(own);
         }
@@ -61,20 +69,19 @@ final class Workspace implements AutoCloseable {
         return members;
     }
 
-    /** How the load of an earlier run went; empty if the cluster has to be loaded. */
-    static Optional<String> earlierLoad(Members members) throws IOException {
-        Path file = members.directory().resolve(LOADED);
-        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    /** Whether the cluster has the items of the largest size. */
+    static boolean isLoaded(Members members) {
+        return Files.exists(members.directory().resolve(LOADED));
     }
 
-    static void markLoaded(Members members, String outcome) throws IOException {
-        Files.writeString(members.directory().resolve(LOADED), outcome);
+    static void markLoaded(Members members) throws IOException {
+        Files.writeString(members.directory().resolve(LOADED), "");
     }
 
     /** Ends a cluster, and deletes it unless a later run can use it. */
     synchronized void release(Members members) throws IOException {
         if (running.remove(members)) {
-            boolean stays = isKept && Files.exists(members.directory().resolve(LOADED));
+            boolean stays = isKept && isLoaded(members);
             members.stop(stays ? CLEAN_STOP_LIMIT : Duration.ZERO);
             if (!stays) {
                 delete(members.directory());

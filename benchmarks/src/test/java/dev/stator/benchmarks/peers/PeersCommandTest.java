@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -28,8 +27,10 @@ class PeersCommandTest {
     void wrongFlagsAreExplained() {
         assertThat(refusal(2, Map.of(), "--systems=redis")).contains("not 'redis'");
         assertThat(refusal(2, Map.of(), "--keys=3000,0")).contains("--keys takes a number from 1");
-        assertThat(refusal(2, Map.of(), "--workload=query")).contains("no workload 'query'");
-        assertThat(refusal(2, Map.of(), "--warm-up=etcd=soon")).contains("not 'soon'");
+        assertThat(refusal(2, Map.of(), "--workload=scan")).contains("no workload 'scan'");
+        assertThat(refusal(2, Map.of(), "--systems=baseline")).contains("need each other");
+        assertThat(refusal(2, Map.of(), "--values=zeros")).contains("words or random");
+        assertThat(refusal(2, Map.of(), "--warm-up=soon")).contains("not 'soon'");
     }
 
     @Test
@@ -42,13 +43,10 @@ class PeersCommandTest {
     }
 
     @Test
-    void statorIsComparedWithTheOthersAndEachHasItsWarmUp() {
+    void statorIsComparedWithTheOthersAndTheSmallTableComesFirst() {
         PeersOptions options = new PeersOptions();
-        new CommandLine(options.spec())
-                .parseArgs("--systems=mongodb,stator", "--warm-up=3,stator=7");
+        new CommandLine(options.spec()).parseArgs("--systems=mongodb,stator", "--keys=500,20");
         assertThat(options.plan().kinds()).containsExactly(Kind.STATOR, Kind.MONGODB);
-        assertThat(options.plan().timing().warmUp())
-                .containsEntry(Kind.STATOR, Duration.ofSeconds(7))
-                .containsEntry(Kind.MONGODB, Duration.ofSeconds(3));
+        assertThat(options.plan().keys()).containsExactly(20L, 500L);
     }
 }

@@ -40,7 +40,7 @@ class BenchTest {
                     bench(
                             "--compare",
                             "one=" + url,
-                            "--workload=a,b,c,write,get,get-eventual,update,query",
+                            "--workload=a,b,c,write,get,get-eventual,update,query,write-indexed",
                             "--connections=4",
                             "--threads=2",
                             "--keys=50",
@@ -55,6 +55,25 @@ class BenchTest {
         assertThat(Files.readString(json))
                 .contains("\"workload\":\"get-eventual\"", "\"operations\":{\"QUERY\":{\"count\":")
                 .doesNotContain("\"requests\":0,");
+    }
+
+    @Test
+    void transactionsOfOneConnectionAreAnsweredWithoutErrors() throws Exception {
+        try (Stator stator = Stator.start(directory.resolve("data"))) {
+            int code =
+                    bench(
+                            "--endpoint=" + stator.endpoint(),
+                            "--workload=transact",
+                            "--values=random",
+                            "--connections=1",
+                            "--warm-up=0",
+                            "--duration=1",
+                            "--keys=500");
+            assertThat(code).as(err.toString(UTF_8)).isZero();
+        }
+        assertThat(out.toString(UTF_8))
+                .doesNotContain("Validation", "Idempotent")
+                .containsPattern("(?m)^transact .* \\d+\\.\\d( \\(not warm\\))?$");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.stator.tools.load.KeyChooser.Distribution;
 import dev.stator.tools.load.Pace;
 import dev.stator.tools.load.RequestSource;
 import dev.stator.tools.load.Tables;
+import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import dev.stator.tools.report.BenchJson;
 import dev.stator.tools.report.BenchTable;
@@ -57,7 +58,7 @@ final class BenchCommand implements Callable<Integer> {
                     "--workload",
                     "NAMES",
                     "One or several of a, b, c (those of YCSB), write, get, get-eventual, update,"
-                            + " query, separated by commas.",
+                            + " query, transact, write-indexed, separated by commas.",
                     "a");
     private final OptionSpec connections =
             number("--connections", "Connections to each endpoint.", "32");
@@ -78,6 +79,12 @@ final class BenchCommand implements Callable<Integer> {
                             + " measured in turn, with the ratios of the first to the others.",
                     "10000");
     private final OptionSpec itemBytes = number("--item-bytes", "Size of an item.", "900");
+    private final OptionSpec values =
+            option(
+                    "--values",
+                    "KIND",
+                    "What items hold: words, which compress as JSON does, or random.",
+                    "words");
     private final OptionSpec distribution =
             option("--distribution", "KIND", "How keys are chosen: uniform or zipfian.", "uniform");
     private final OptionSpec warmUp = number("--warm-up", "Seconds before each measurement.", "5");
@@ -154,6 +161,7 @@ final class BenchCommand implements Callable<Integer> {
                         rate,
                         keys,
                         itemBytes,
+                        values,
                         distribution,
                         warmUp,
                         duration,
@@ -177,6 +185,7 @@ final class BenchCommand implements Callable<Integer> {
                         "",
                         "Processor time of the server is shown where it is a",
                         "process of this machine that this user may look into.",
+                        "A Java server is not warm while its compilers take over 5%% of that time.",
                         "",
                         "Examples:",
                         "  stator bench --workload write,get",
@@ -250,11 +259,19 @@ final class BenchCommand implements Callable<Integer> {
             String suffix = counts.size() == 1 ? "" : "-" + count + "x" + bytes;
             data.add(
                     new BenchPlan.Data(
-                            new Tables(table.<String>getValue() + suffix, bytes),
+                            new Tables(table.<String>getValue() + suffix, bytes, values()),
                             new RequestSource.KeySpace(count, distribution()),
                             keep.getValue()));
         }
         return data;
+    }
+
+    private ValueText values() {
+        try {
+            return ValueText.of(values.getValue());
+        } catch (IllegalArgumentException e) {
+            throw wrong(String.valueOf(e.getMessage()));
+        }
     }
 
     private List<Integer> keyCounts() {

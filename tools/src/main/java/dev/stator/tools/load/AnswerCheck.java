@@ -24,7 +24,7 @@ final class AnswerCheck {
             return answer.errorType().orElse("HTTP " + answer.status());
         }
         return switch (operation) {
-            case PUT, UPDATE -> null;
+            case PUT, PUT_INDEXED, UPDATE, TRANSACT -> null;
             case BATCH_WRITE ->
                     answer.contains(UNPROCESSED, UNPROCESSED.length) ? "UnprocessedItems" : null;
             case GET_STRONG, GET_EVENTUAL -> {

@@ -2,8 +2,8 @@ package dev.stator.tools.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.stator.tools.load.Tables.Form;
 import java.util.BitSet;
-import java.util.random.RandomGenerator;
 
 /**
  * The BatchWriteItem requests that write a range of items. The key of a request is its number. A
@@ -17,7 +17,7 @@ final class Batches extends RequestSource {
 
     private final boolean collections;
     private final Range range;
-    private final RandomGenerator random;
+
     private final ValueText values;
     private final RequestTemplate element;
     private final int headLength;
@@ -39,14 +39,13 @@ final class Batches extends RequestSource {
         }
     }
 
-    Batches(Tables tables, boolean collections, Range range, RandomGenerator random) {
-        this.collections = collections;
+    Batches(Tables tables, Form form, Range range) {
+        this.collections = form == Form.COLLECTIONS;
         this.range = range;
-        this.random = random;
-        this.values = new ValueText(random);
+
+        this.values = tables.values();
         this.element = ItemForm.putRequest(tables, collections);
-        byte[] head =
-                ("{\"RequestItems\":{\"" + tables.name(collections) + "\":[").getBytes(US_ASCII);
+        byte[] head = ("{\"RequestItems\":{\"" + tables.name(form) + "\":[").getBytes(US_ASCII);
         this.headLength = head.length;
         this.body = new byte[head.length + BATCH_ITEMS * element.length() + TAIL.length];
         System.arraycopy(head, 0, body, 0, head.length);
@@ -80,7 +79,8 @@ final class Batches extends RequestSource {
         long first = range.from() + (long) batch * BATCH_ITEMS;
         int offset = headLength;
         for (long item = first; item < Math.min(range.to(), first + BATCH_ITEMS); item++) {
-            element.fill(body, offset, place(item, collections), values, random);
+            element.fill(
+                    body, offset, place(item, collections), values, ItemForm.loadedValues(item));
             offset += element.length();
         }
         // The tail takes the place of the last comma.

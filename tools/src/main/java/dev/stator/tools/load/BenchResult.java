@@ -7,6 +7,8 @@ import java.util.OptionalDouble;
 
 /** What a run found. */
 public record BenchResult(BenchPlan plan, List<Series> series) {
+    /** A server whose JIT compilers take more of its processor time is not warm. */
+    public static final double WARM_COMPILER_SHARE_MAX = 0.05;
 
     /** All slices of one workload on one table of an endpoint, in the order of the rounds. */
     public record Series(Workload workload, Endpoint endpoint, long keys, List<Measured> slices) {
@@ -38,6 +40,21 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
             return known ? OptionalDouble.of(micros(nanos)) : OptionalDouble.empty();
         }
 
+        /** The JIT compilers' share of the server's processor time, where it has such compilers. */
+        public OptionalDouble compilerShare() {
+            long all = slices.stream().mapToLong(slice -> slice.serverNanos().orElse(0L)).sum();
+            long compilers =
+                    slices.stream().mapToLong(slice -> slice.compilerNanos().orElse(0L)).sum();
+            return slices.stream().allMatch(slice -> slice.compilerNanos().isPresent())
+                    ? OptionalDouble.of(compilers / (double) Math.max(1, all))
+                    : OptionalDouble.empty();
+        }
+
+        /** Whether the compilers are known to have taken too much for a warm server. */
+        public boolean isCold() {
+            return compilerShare().orElse(0) > WARM_COMPILER_SHARE_MAX;
+        }
+
         private double micros(long nanos) {
             long requests = slices.stream().mapToLong(slice -> slice.tally().successes()).sum();
             return requests == 0 ? 0 : nanos / 1000.0 / requests;
@@ -48,8 +65,13 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
      * One slice.
      *
      * @param serverNanos processor time of the server's process; empty where it cannot be seen
+     * @param compilerNanos the part of it that JIT compilers took; empty where none are seen
      */
-    public record Measured(Tally tally, long clientNanos, Optional<Long> serverNanos) {}
+    public record Measured(
+            Tally tally,
+            long clientNanos,
+            Optional<Long> serverNanos,
+            Optional<Long> compilerNanos) {}
 
     /** The series of a workload, the endpoints in the plan's order. */
     public List<Series> of(Workload workload) {

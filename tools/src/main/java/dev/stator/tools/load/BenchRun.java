@@ -2,6 +2,7 @@ package dev.stator.tools.load;
 
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.load.Tables.Form;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +55,9 @@ public final class BenchRun implements AutoCloseable {
         for (Site site : sites) {
             if (!site.data.isKept()) {
                 BenchTables tables = new BenchTables(site.client.control());
-                tables.delete(site.data.tables().name(false));
-                tables.delete(site.data.tables().name(true));
+                for (Form form : forms()) {
+                    tables.delete(site.data.tables().name(form));
+                }
             }
         }
         progress.done();
@@ -80,21 +82,23 @@ public final class BenchRun implements AutoCloseable {
     }
 
     private void prepare(Site site) throws IOException, InterruptedException, BenchException {
-        for (boolean collections : List.of(false, true)) {
-            if (plan.workloads().stream().anyMatch(each -> each.isOnCollections() == collections)) {
-                prepare(site, collections);
-            }
+        for (Form form : forms()) {
+            prepare(site, form);
         }
     }
 
-    private void prepare(Site site, boolean collections)
+    private List<Form> forms() {
+        return plan.workloads().stream().map(Workload::form).distinct().sorted().toList();
+    }
+
+    private void prepare(Site site, Form form)
             throws IOException, InterruptedException, BenchException {
-        TableLoader loader = new TableLoader(site.client, site.data.tables(), collections, random);
+        TableLoader loader = new TableLoader(site.client, site.data.tables(), form);
         boolean isNew = loader.create();
         if (!isNew && !site.data.isKept()) {
             throw new BenchException(
                     "table "
-                            + site.data.tables().name(collections)
+                            + site.data.tables().name(form)
                             + " is there already at "
                             + site.endpoint.name()
                             + ": delete it, choose another --table, or use it with --keep");
@@ -162,13 +166,18 @@ public final class BenchRun implements AutoCloseable {
                             workload, site.data.tables(), site.data.space(), random.split()));
         }
         Optional<Long> serverBefore = site.clock.flatMap(ProcessClock::nanos);
+        Optional<Long> compilersBefore = site.clock.flatMap(ProcessClock::compilerNanos);
         long ownBefore = ownClock.nanos().orElse(0L);
         Tally tally = site.client.drive(doing, sources, plan.timing().pace(), nanos);
         long own = ownClock.nanos().orElse(0L) - ownBefore;
         Optional<Long> server =
                 serverBefore.flatMap(
                         before -> site.clock.flatMap(ProcessClock::nanos).map(now -> now - before));
-        return new BenchResult.Measured(tally, own, server);
+        Optional<Long> compilers =
+                site.clock
+                        .flatMap(ProcessClock::compilerNanos)
+                        .map(now -> now - compilersBefore.orElse(0L));
+        return new BenchResult.Measured(tally, own, server, compilers);
     }
 
     /** Closes all connections and ends all threads. */

@@ -1,6 +1,7 @@
 package dev.stator.tools.load;
 
 import dev.stator.tools.client.ControlClient;
+import dev.stator.tools.load.Tables.Form;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +22,9 @@ final class BenchTables {
      *
      * @return false if there is such a table already
      */
-    boolean create(String table, boolean collections)
+    boolean create(String table, Form form)
             throws IOException, InterruptedException, BenchException {
-        ControlClient.Result created = client.call("CreateTable", definition(table, collections));
+        ControlClient.Result created = client.call("CreateTable", definition(table, form));
         boolean isNew = !created.errorType().equals("ResourceInUseException");
         if (isNew && !created.isSuccess()) {
             throw new BenchException("CreateTable failed: " + created.text());
@@ -32,13 +33,22 @@ final class BenchTables {
         return isNew;
     }
 
-    private static String definition(String table, boolean collections) {
+    private static String definition(String table, Form form) {
         String schema = "{\"AttributeName\":\"" + ItemForm.KEY + "\",\"KeyType\":\"HASH\"}";
         String types = "{\"AttributeName\":\"" + ItemForm.KEY + "\",\"AttributeType\":\"S\"}";
-        if (collections) {
+        String features = "";
+        if (form == Form.COLLECTIONS) {
             String name = ",{\"AttributeName\":\"" + ItemForm.SORT_KEY + "\",";
             schema += name + "\"KeyType\":\"RANGE\"}";
             types += name + "\"AttributeType\":\"S\"}";
+        } else if (form == Form.INDEXED) {
+            String name = "{\"AttributeName\":\"" + ItemForm.field(0) + "\",";
+            types += "," + name + "\"AttributeType\":\"S\"}";
+            features =
+                    ",\"GlobalSecondaryIndexes\":[{\"IndexName\":\"by-field\",\"KeySchema\":["
+                            + name
+                            + "\"KeyType\":\"HASH\"}],\"Projection\":{\"ProjectionType\":\"ALL\"}}],"
+                            + "\"StreamSpecification\":{\"StreamEnabled\":true,\"StreamViewType\":\"NEW_AND_OLD_IMAGES\"}";
         }
         return "{\"TableName\":\""
                 + table
@@ -46,7 +56,9 @@ final class BenchTables {
                 + schema
                 + "],\"AttributeDefinitions\":["
                 + types
-                + "]}";
+                + "]"
+                + features
+                + "}";
     }
 
     private void waitUntilActive(String table)

@@ -2,7 +2,10 @@ package dev.stator.tools.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.stator.tools.load.Tables.Form;
 import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The items of the load, and the requests for them. An item has a partition key and up to eight
@@ -34,23 +37,39 @@ public final class ItemForm {
         return sizes;
     }
 
-    static RequestTemplate put(Tables tables) {
+    static RequestTemplate put(Tables tables, Form form) {
         RequestTemplate.Builder builder =
-                new RequestTemplate.Builder()
-                        .text("{\"TableName\":\"" + tables.name(false) + "\",");
-        return item(builder, tables, false).text("}").build();
+                new RequestTemplate.Builder().text("{\"TableName\":\"" + tables.name(form) + "\",");
+        return item(builder, tables, false, false).text("}").build();
+    }
+
+    /** Two puts, with the token that every SDK adds. */
+    static RequestTemplate transact(Tables tables) {
+        String put = "{\"Put\":{\"TableName\":\"" + tables.name(Form.ITEMS) + "\",";
+        RequestTemplate.Builder builder =
+                new RequestTemplate.Builder().text("{\"ClientRequestToken\":\"").token();
+        item(builder.text("\",\"TransactItems\":[" + put), tables, false, false);
+        return item(builder.text("}}," + put), tables, false, true).text("}}]}").build();
     }
 
     /** One element of a BatchWriteItem, with a comma after it. */
     static RequestTemplate putRequest(Tables tables, boolean inCollection) {
         RequestTemplate.Builder builder = new RequestTemplate.Builder().text("{\"PutRequest\":{");
-        return item(builder, tables, inCollection).text("}},").build();
+        return item(builder, tables, inCollection, false).text("}},").build();
     }
 
     private static RequestTemplate.Builder item(
-            RequestTemplate.Builder builder, Tables tables, boolean inCollection) {
+            RequestTemplate.Builder builder,
+            Tables tables,
+            boolean inCollection,
+            boolean isSecond) {
         int[] sizes = fieldSizesBytes(tables.itemBytes());
-        builder.text("\"Item\":{\"" + KEY + "\":{\"S\":\"").key();
+        builder.text("\"Item\":{\"" + KEY + "\":{\"S\":\"");
+        if (isSecond) {
+            builder.secondKey();
+        } else {
+            builder.key();
+        }
         if (inCollection) {
             builder.text("\"},\"" + SORT_KEY + "\":{\"S\":\"").sortKey();
             sizes[sizes.length - 1] -= SORT_KEY.length() + RequestTemplate.SORT_KEY_LENGTH;
@@ -76,19 +95,24 @@ public final class ItemForm {
 
     private static RequestTemplate.Builder keyed(Tables tables) {
         return new RequestTemplate.Builder()
-                .text("{\"TableName\":\"" + tables.name(false) + "\",\"Key\":{")
+                .text("{\"TableName\":\"" + tables.name(Form.ITEMS) + "\",\"Key\":{")
                 .text("\"" + KEY + "\":{\"S\":\"")
                 .key();
     }
 
     static RequestTemplate query(Tables tables) {
         return new RequestTemplate.Builder()
-                .text("{\"TableName\":\"" + tables.name(true) + "\",")
+                .text("{\"TableName\":\"" + tables.name(Form.COLLECTIONS) + "\",")
                 .text("\"KeyConditionExpression\":\"" + KEY + " = :key\",")
                 .text("\"ExpressionAttributeValues\":{\":key\":{\"S\":\"")
                 .key()
                 .text("\"}}}")
                 .build();
+    }
+
+    /** Chooses the values of an item that is loaded, so that every system gets the same bytes. */
+    public static RandomGenerator loadedValues(long index) {
+        return new SplittableRandom(index);
     }
 
     /** The text of a key. */

@@ -1,5 +1,7 @@
 package dev.stator.tools.load;
 
+import dev.stator.tools.load.Tables.Form;
+
 /** What a request does. */
 public enum Operation {
     PUT("PutItem"),
@@ -7,7 +9,9 @@ public enum Operation {
     GET_STRONG("GetItem"),
     GET_EVENTUAL("GetItem"),
     UPDATE("UpdateItem"),
-    QUERY("Query");
+    QUERY("Query"),
+    TRANSACT("TransactWriteItems"),
+    PUT_INDEXED("PutItem");
 
     private final String apiName;
 
@@ -21,7 +25,8 @@ public enum Operation {
 
     RequestTemplate template(Tables tables) {
         return switch (this) {
-            case PUT -> ItemForm.put(tables);
+            case PUT, PUT_INDEXED -> ItemForm.put(tables, form());
+            case TRANSACT -> ItemForm.transact(tables);
             case BATCH_WRITE -> throw new IllegalStateException("no workload has batches");
             case GET_STRONG -> ItemForm.get(tables, true);
             case GET_EVENTUAL -> ItemForm.get(tables, false);
@@ -30,7 +35,11 @@ public enum Operation {
         };
     }
 
-    boolean isOnCollections() {
-        return this == QUERY;
+    Form form() {
+        return switch (this) {
+            case QUERY -> Form.COLLECTIONS;
+            case PUT_INDEXED -> Form.INDEXED;
+            default -> Form.ITEMS;
+        };
     }
 }

@@ -1,17 +1,23 @@
 package dev.stator.tools.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.stator.tools.client.Endpoint;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The processor time that a process has used, user and system, all threads, as Linux counts it in
@@ -27,7 +33,11 @@ public final class ProcessClock {
     private static final int SYSTEM_TICKS = 12;
     private static final int INODE = 9;
 
+    /** Linux cuts the names of HotSpot's compiler threads to 15 characters. */
+    private static final Pattern COMPILER = Pattern.compile("\\(C[12] CompilerThre\\)");
+
     private final Path stat;
+    private final Map<Path, Long> nanosByCompiler = new HashMap<>();
 
     private ProcessClock(Path stat) {
         this.stat = stat;
@@ -99,12 +109,35 @@ public final class ProcessClock {
     /** Nanoseconds of processor time so far; empty when the process has ended. */
     public Optional<Long> nanos() {
         try {
-            String line = Files.readString(stat);
-            String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-            long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]);
-            return Optional.of(ticks * NANOS_PER_TICK);
+            return Optional.of(nanosOf(Files.readString(stat)));
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    private static long nanosOf(String line) {
+        String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
+        return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
+                * NANOS_PER_TICK;
+    }
+
+    /**
+     * The part of that time which the JIT compilers of a Java process took; empty for other
+     * processes. Java ends spare compiler threads, unless it has
+     * -XX:-UseDynamicNumberOfCompilerThreads. Those count as they were at the last call.
+     */
+    public Optional<Long> compilerNanos() {
+        File[] threads = stat.resolveSibling("task").toFile().listFiles();
+        for (File thread : threads == null ? new File[0] : threads) {
+            try {
+                String line = Files.readString(thread.toPath().resolve("stat"), ISO_8859_1);
+                if (COMPILER.matcher(line).find()) {
+                    nanosByCompiler.put(thread.toPath(), nanosOf(line));
+                }
+            } catch (IOException ended) {
+                // The thread has ended since it was listed.
+            }
+        }
+        return nanosByCompiler.values().stream().reduce(Long::sum);
     }
 }

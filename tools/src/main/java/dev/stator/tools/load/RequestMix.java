@@ -1,5 +1,6 @@
 package dev.stator.tools.load;
 
+import dev.stator.tools.load.Tables.Form;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -22,9 +23,11 @@ final class RequestMix extends RequestSource {
 
     RequestMix(Workload workload, Tables tables, KeySpace space, RandomGenerator random) {
         this.workload = workload;
-        this.chooser = space.distribution().among(space.partitionKeys(workload.isOnCollections()));
+        this.chooser =
+                space.distribution()
+                        .among(space.partitionKeys(workload.form() == Form.COLLECTIONS));
         this.random = random;
-        this.values = new ValueText(random);
+        this.values = tables.values();
         int length = 0;
         for (Operation each : workload.operations()) {
             RequestTemplate template = each.template(tables);
@@ -44,7 +47,11 @@ final class RequestMix extends RequestSource {
         operation = workload.operation(random.nextInt(PERCENT));
         key = chooser.next(random);
         RequestTemplate template = Objects.requireNonNull(templates.get(operation));
-        template.fill(body, 0, new RequestTemplate.Place(key, 0), values, random);
+        long second = operation == Operation.TRANSACT ? chooser.next(random) : key;
+        // A transaction must not name an item twice.
+        RequestTemplate.Place place =
+                new RequestTemplate.Place(key, 0, second == key ? key ^ 1 : second);
+        template.fill(body, 0, place, values, random);
         bodyLength = template.length();
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,6 +21,8 @@ final class RequestTemplate {
     /** A sort key as text: four digits. */
     static final int SORT_KEY_LENGTH = 4;
 
+    private static final int TOKEN_LENGTH = 19;
+
     private final byte[] text;
     private final List<Gap> gaps;
 
@@ -33,7 +36,9 @@ final class RequestTemplate {
 
     private enum GapKind {
         KEY,
+        SECOND_KEY,
         SORT_KEY,
+        TOKEN,
         VALUE
     }
 
@@ -41,8 +46,14 @@ final class RequestTemplate {
         return text.length;
     }
 
-    /** Where a request goes: the key of what, and the item of its collection. */
-    record Place(long key, int sortKey) {}
+    /**
+     * Where a request goes: the key, the item of its collection, and a transaction's second key.
+     */
+    record Place(long key, int sortKey, long secondKey) {
+        Place(long key, int sortKey) {
+            this(key, sortKey, key);
+        }
+    }
 
     /** Fills {@link #length} bytes of the target, from the offset on. */
     void fill(byte[] target, int offset, Place place, ValueText values, RandomGenerator random) {
@@ -51,6 +62,14 @@ final class RequestTemplate {
             Gap gap = gaps.get(i);
             switch (gap.kind) {
                 case KEY -> writeKey(place.key, target, offset + gap.offset);
+                case SECOND_KEY -> writeKey(place.secondKey, target, offset + gap.offset);
+                // Not from the seed: a server would take the tokens of a second run for retries.
+                case TOKEN ->
+                        writeDigits(
+                                ThreadLocalRandom.current().nextLong(Long.MAX_VALUE),
+                                target,
+                                offset + gap.offset,
+                                TOKEN_LENGTH);
                 case SORT_KEY ->
                         writeDigits(place.sortKey, target, offset + gap.offset, SORT_KEY_LENGTH);
                 case VALUE -> values.copy(random, target, offset + gap.offset, gap.length);
@@ -86,6 +105,14 @@ final class RequestTemplate {
 
         Builder key() {
             return gap(GapKind.KEY, KEY_LENGTH);
+        }
+
+        Builder secondKey() {
+            return gap(GapKind.SECOND_KEY, KEY_LENGTH);
+        }
+
+        Builder token() {
+            return gap(GapKind.TOKEN, TOKEN_LENGTH);
         }
 
         Builder sortKey() {

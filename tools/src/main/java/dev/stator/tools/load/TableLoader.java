@@ -1,10 +1,10 @@
 package dev.stator.tools.load;
 
+import dev.stator.tools.load.Tables.Form;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Creates a table and fills it by BatchWriteItem. Batches that fail are sent again. */
@@ -22,18 +22,12 @@ public final class TableLoader {
 
     private final BenchClient client;
     private final Tables tables;
-    private final boolean collections;
-    private final SplittableRandom random;
+    private final Form form;
 
-    /**
-     * @param collections which of the two tables is meant
-     */
-    public TableLoader(
-            BenchClient client, Tables tables, boolean collections, SplittableRandom random) {
+    public TableLoader(BenchClient client, Tables tables, Form form) {
         this.client = client;
         this.tables = tables;
-        this.collections = collections;
-        this.random = random;
+        this.form = form;
     }
 
     /**
@@ -42,7 +36,7 @@ public final class TableLoader {
      * @return false if there is such a table already
      */
     public boolean create() throws IOException, InterruptedException, BenchException {
-        return new BenchTables(client.control()).create(tables.name(collections), collections);
+        return new BenchTables(client.control()).create(tables.name(form), form);
     }
 
     /**
@@ -76,8 +70,9 @@ public final class TableLoader {
     }
 
     private boolean has(long item) throws IOException, InterruptedException, BenchException {
+        boolean collections = form == Form.COLLECTIONS;
         return new BenchTables(client.control())
-                .has(tables.name(collections), collections, Batches.place(item, collections));
+                .has(tables.name(form), collections, Batches.place(item, collections));
     }
 
     /** Writes the items with an index from {@code from} to before {@code to}. */
@@ -91,9 +86,7 @@ public final class TableLoader {
     private Tally write(Batches.Range range) throws InterruptedException, BenchException {
         List<Batches> sources = new ArrayList<>();
         for (int i = 0; i < client.drivers(); i++) {
-            sources.add(
-                    new Batches(
-                            tables, collections, range.part(i, client.drivers()), random.split()));
+            sources.add(new Batches(tables, form, range.part(i, client.drivers())));
         }
         String doing = "loading " + client.name();
         Tally total = new Tally();

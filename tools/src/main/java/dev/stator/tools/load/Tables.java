@@ -1,12 +1,23 @@
 package dev.stator.tools.load;
 
+import java.util.Locale;
+
 /**
- * The two tables of a run, whose names begin alike: items by a partition key alone, and items in
- * collections of ten for queries.
+ * The tables of a run, whose names begin alike.
  *
  * @param itemBytes the size of each item, as the API counts it
  */
-public record Tables(String prefix, int itemBytes) {
+public record Tables(String prefix, int itemBytes, ValueText values) {
+    /** What a table is for. */
+    public enum Form {
+        /** Items by a partition key alone. */
+        ITEMS,
+        /** Items in collections of ten, for queries. */
+        COLLECTIONS,
+        /** Items by a partition key, with a global index of the first field and a stream. */
+        INDEXED
+    }
+
     /** Both keys and one short field fit. */
     public static final int ITEM_BYTES_MIN = 32;
 
@@ -25,7 +36,7 @@ public record Tables(String prefix, int itemBytes) {
         }
     }
 
-    String name(boolean collections) {
-        return prefix + (collections ? "-collections" : "-items");
+    public String name(Form form) {
+        return prefix + "-" + form.name().toLowerCase(Locale.ROOT);
     }
 }

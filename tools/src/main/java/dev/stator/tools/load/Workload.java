@@ -1,5 +1,6 @@
 package dev.stator.tools.load;
 
+import dev.stator.tools.load.Tables.Form;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,9 @@ public enum Workload {
     GET("GetItem, consistent", Operation.GET_STRONG),
     GET_EVENTUAL("GetItem, eventually consistent", Operation.GET_EVENTUAL),
     UPDATE("UpdateItem only", Operation.UPDATE),
-    QUERY("Query for a collection of ten items", Operation.QUERY);
+    QUERY("Query for a collection of ten items", Operation.QUERY),
+    TRANSACT("TransactWriteItems of two puts", Operation.TRANSACT),
+    WRITE_INDEXED("PutItem with a global index and a stream", Operation.PUT_INDEXED);
 
     private final String description;
     private final Operation first;
@@ -63,7 +66,8 @@ public enum Workload {
         return percent < secondPercent ? second : first;
     }
 
-    boolean isOnCollections() {
-        return first.isOnCollections();
+    /** The table that it uses. */
+    public Form form() {
+        return first.form();
     }
 }

@@ -69,6 +69,7 @@ public final class BenchJson {
         BenchPlan.Data first = plan.data().getFirst();
         json.writeNumberProperty("keys", first.space().keys());
         json.writeNumberProperty("itemBytes", first.tables().itemBytes());
+        json.writeStringProperty("values", first.tables().values().label());
         json.writeStringProperty("distribution", first.space().distribution().toString());
         json.writeNumberProperty("seed", plan.seed());
         json.writeEndObject();
@@ -96,6 +97,7 @@ public final class BenchJson {
             json.writeNumberProperty(
                     "serverMicrosPerRequest", series.serverMicrosPerRequest().getAsDouble());
         }
+        series.compilerShare().ifPresent(share -> json.writeNumberProperty("compilerShare", share));
         json.writeNumberProperty("clientMicrosPerRequest", series.clientMicrosPerRequest());
         json.writeArrayPropertyStart("requestsPerSecondByRound");
         for (BenchResult.Measured slice : series.slices()) {

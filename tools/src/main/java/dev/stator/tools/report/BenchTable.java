@@ -25,7 +25,8 @@ public final class BenchTable {
                     "max ms",
                     "errors",
                     "server µs/req",
-                    "client µs/req");
+                    "client µs/req",
+                    "compilers %");
     private static final int LEFT_ALIGNED = 2;
 
     private BenchTable() {}
@@ -81,7 +82,17 @@ public final class BenchTable {
                 millis(latency.getMaxValue()),
                 Long.toString(total.errorCount()),
                 micros(series.serverMicrosPerRequest()),
-                number("%.1f", series.clientMicrosPerRequest()));
+                number("%.1f", series.clientMicrosPerRequest()),
+                compilers(series));
+    }
+
+    /** The compilers' share in percent, or a dash where it is not known. */
+    public static String compilers(BenchResult.Series series) {
+        OptionalDouble share = series.compilerShare();
+        return share.isEmpty()
+                ? "-"
+                : number("%.1f", 100 * share.getAsDouble())
+                        + (series.isCold() ? " (not warm)" : "");
     }
 
     private static String millis(long micros) {

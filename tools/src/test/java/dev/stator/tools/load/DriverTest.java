@@ -115,10 +115,9 @@ class DriverTest {
 
     private static Batches batches(long count) {
         return new Batches(
-                new Tables("t", 32),
-                false,
-                new Batches.Range(0, count * Batches.BATCH_ITEMS),
-                new SplittableRandom(1));
+                new Tables("t", 32, ValueText.WORDS),
+                Tables.Form.ITEMS,
+                new Batches.Range(0, count * Batches.BATCH_ITEMS));
     }
 
     private static Tally run(Driver driver, RequestSource source, Pace pace, long durationNanos)
@@ -168,7 +167,7 @@ class DriverTest {
         RequestSource gets =
                 RequestSource.of(
                         Workload.GET,
-                        new Tables("t", 900),
+                        new Tables("t", 900, ValueText.WORDS),
                         new RequestSource.KeySpace(10, KeyChooser.Distribution.UNIFORM),
                         new SplittableRandom(1));
         Tally tally = run(driver, gets, new Pace.ClosedLoop(), TimeUnit.MILLISECONDS.toNanos(50));

@@ -10,14 +10,15 @@ import dev.stator.model.ItemSize;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 
 class ItemFormTest {
     private static final Pattern ATTRIBUTE = Pattern.compile("\"(\\w+)\":\\{\"S\":\"([^\"]*)\"}");
 
-    private final Tables tables = new Tables("t", 900);
+    private final Tables tables = new Tables("t", 900, ValueText.WORDS);
     private final SplittableRandom random = new SplittableRandom(1);
-    private final ValueText values = new ValueText(random);
+    private final ValueText values = ValueText.WORDS;
 
     private String fill(RequestTemplate template, long key, int sortKey) {
         byte[] target = new byte[template.length()];
@@ -37,8 +38,9 @@ class ItemFormTest {
     @Test
     void itemsHaveTheSizeThatIsAskedFor() {
         for (int bytes : new int[] {32, 120, 127, 128, 237, 238, 900, 1024, 100_000}) {
-            Tables sized = new Tables("t", bytes);
-            assertThat(ItemSize.of(item(fill(ItemForm.put(sized), 7, 0)))).isEqualTo(bytes);
+            Tables sized = new Tables("t", bytes, ValueText.WORDS);
+            assertThat(ItemSize.of(item(fill(ItemForm.put(sized, Tables.Form.ITEMS), 7, 0))))
+                    .isEqualTo(bytes);
             assertThat(ItemSize.of(item(fill(ItemForm.putRequest(sized, true), 7, 3))))
                     .isEqualTo(bytes);
         }
@@ -48,8 +50,42 @@ class ItemFormTest {
 
     @Test
     void valuesDifferFromRequestToRequest() {
-        RequestTemplate template = ItemForm.put(tables);
+        RequestTemplate template = ItemForm.put(tables, Tables.Form.ITEMS);
         assertThat(fill(template, 7, 0)).isNotEqualTo(fill(template, 7, 0));
+    }
+
+    private static double compression(ValueText text) {
+        Batches batches =
+                new Batches(new Tables("t", 900, text), Tables.Form.ITEMS, new Batches.Range(0, 5));
+        batches.next();
+        String request = new String(batches.body(), 0, batches.bodyLength(), US_ASCII);
+        byte[] block = request.replaceAll("\"\\w+\":|[\"{}]", "").getBytes(US_ASCII);
+        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+            deflater.setInput(block);
+            deflater.finish();
+            return block.length / (double) deflater.deflate(new byte[2 * block.length]);
+        }
+    }
+
+    @Test
+    void wordsCompressAsJsonDoesAndRandomValuesHardly() {
+        assertThat(compression(ValueText.WORDS)).isBetween(2.0, 4.0);
+        assertThat(compression(ValueText.RANDOM)).isLessThan(1.5);
+    }
+
+    @Test
+    void aTransactionNamesTwoItemsAlsoAmongFewKeys() {
+        RequestSource source =
+                RequestSource.of(
+                        Workload.TRANSACT,
+                        tables,
+                        new RequestSource.KeySpace(2, KeyChooser.Distribution.UNIFORM),
+                        random);
+        for (int i = 0; i < 20; i++) {
+            source.next();
+            assertThat(new String(source.body(), US_ASCII))
+                    .contains(ItemForm.key(0), ItemForm.key(1));
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.stator.tools.load.Pace;
 import dev.stator.tools.load.RequestSource.KeySpace;
 import dev.stator.tools.load.Tables;
 import dev.stator.tools.load.Tallies;
+import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import java.net.URI;
 import java.util.List;
@@ -37,7 +38,7 @@ class ReportTest {
                         new BenchPlan.Timing(new Pace.OpenLoop(500), 1, 1, 2),
                         List.of(
                                 new BenchPlan.Data(
-                                        new Tables("t", 900),
+                                        new Tables("t", 900, ValueText.WORDS),
                                         new KeySpace(10, Distribution.UNIFORM),
                                         false)),
                         7);
@@ -50,11 +51,13 @@ class ReportTest {
                                 new Measured(
                                         Tallies.ofSecond(300, 0),
                                         30_000_000,
-                                        Optional.of(60_000_000L)),
+                                        Optional.of(60_000_000L),
+                                        Optional.of(4_000_000L)),
                                 new Measured(
                                         Tallies.ofSecond(100, 5),
                                         10_000_000,
-                                        Optional.of(20_000_000L))));
+                                        Optional.of(20_000_000L),
+                                        Optional.of(800_000L))));
         Series second =
                 new Series(
                         Workload.WRITE,
@@ -62,9 +65,15 @@ class ReportTest {
                         10,
                         List.of(
                                 new Measured(
-                                        Tallies.ofSecond(100, 0), 10_000_000, Optional.empty()),
+                                        Tallies.ofSecond(100, 0),
+                                        10_000_000,
+                                        Optional.empty(),
+                                        Optional.empty()),
                                 new Measured(
-                                        Tallies.ofSecond(100, 0), 10_000_000, Optional.of(0L))));
+                                        Tallies.ofSecond(100, 0),
+                                        10_000_000,
+                                        Optional.of(0L),
+                                        Optional.empty())));
         return new BenchResult(plan, List.of(first, second));
     }
 
@@ -72,17 +81,26 @@ class ReportTest {
     void theTableTellsEachSeriesAndTheRatios() {
         assertThat(BenchTable.of(result().series()).lines())
                 .satisfiesExactly(
-                        header -> assertThat(header.split(" {2,}")).hasSize(10),
+                        header -> assertThat(header.split(" {2,}")).hasSize(11),
                         row ->
                                 assertThat(row.split(" {2,}"))
                                         .containsExactly(
-                                                "write", "one", "200", "2.00", "2.00", "2.00",
-                                                "2.00", "5", "200.0", "100.0"),
+                                                "write",
+                                                "one",
+                                                "200",
+                                                "2.00",
+                                                "2.00",
+                                                "2.00",
+                                                "2.00",
+                                                "5",
+                                                "200.0",
+                                                "100.0",
+                                                "6.0 (not warm)"),
                         row ->
                                 assertThat(row.split(" {2,}"))
                                         .containsExactly(
                                                 "write", "two", "100", "2.00", "2.00", "2.00",
-                                                "2.00", "0", "-", "100.0"),
+                                                "2.00", "0", "-", "100.0", "-"),
                         errors -> assertThat(errors).isEqualTo("errors, write at one: 5 Oops"),
                         ratio ->
                                 assertThat(ratio)
@@ -108,6 +126,7 @@ class ReportTest {
                         "\"requestsPerSecondByRound\":[300.0,100.0]",
                         "\"latencyMicros\":{\"count\":400,\"mean\":2000.0",
                         "\"serverMicrosPerRequest\":200.0",
+                        "\"compilerShare\":0.06",
                         "\"of\":\"one\",\"to\":\"two\",\"min\":1.0,\"median\":2.0,\"max\":3.0");
     }
 }
