@@ -562,6 +562,7 @@ final class Acceptor {
             deliveredLsn++;
             port.committed(log.entry(deliveredLsn));
         }
+        log.pack(deliveredLsn, port.pages());
     }
 
     void onFlushed(long lsn) {

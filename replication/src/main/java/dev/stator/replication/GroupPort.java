@@ -15,6 +15,9 @@ public interface GroupPort {
      */
     void persist(GroupRecord record);
 
+    /** Returns the pages that the logs of the owner thread share. */
+    LogPages pages();
+
     /** The entry is committed; called once for each LSN since the start, in order. */
     void committed(LogEntry entry);
 

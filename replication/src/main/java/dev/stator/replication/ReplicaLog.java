@@ -2,18 +2,34 @@ package dev.stator.replication;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a group's log that a replica holds, in memory; what it says is on disk as well, or on
  * its way there. It begins above a base, below which everything is committed and in the stores, and
  * has no holes.
+ *
+ * <p>An entry stays until the stores have flushed, which takes several young collections. So the
+ * older committed entries are {@linkplain #pack packed}, and only the rest are objects.
  */
 final class ReplicaLog {
+    /** A log packs once its objects would fill so many pages: a short one would waste its pages. */
+    private static final int PAGES_PACKED_AT_ONCE = 4;
+
     private long baseLsn;
     private Ballot baseBallot;
-    private final ArrayList<LogEntry> entries = new ArrayList<>();
     private long sizeBytes;
+
+    /** The entries from the base on, or null if none is packed. */
+    private @Nullable PackedEntries packed;
+
+    /** The entries above the packed ones. */
+    private final ArrayList<LogEntry> entries = new ArrayList<>();
+
+    /** The sum of their sizes. */
+    private long unpackedBytes;
 
     /** In force at the base. */
     private Configuration baseConfiguration = Configuration.first(List.of());
@@ -37,11 +53,15 @@ final class ReplicaLog {
     }
 
     long lastLsn() {
-        return baseLsn + entries.size();
+        return packedLsn() + entries.size();
+    }
+
+    private long packedLsn() {
+        return packed == null ? baseLsn : packed.lastLsn();
     }
 
     Ballot lastBallot() {
-        return entries.isEmpty() ? baseBallot : entries.getLast().ballot();
+        return entries.isEmpty() ? ballotAt(lastLsn()) : entries.getLast().ballot();
     }
 
     long sizeBytes() {
@@ -73,11 +93,16 @@ final class ReplicaLog {
 
     LogEntry entry(long lsn) {
         Invariants.check(holds(lsn), "no such entry in the log", lsn, baseLsn);
-        return entries.get((int) (lsn - baseLsn - 1));
+        return packed != null && lsn <= packed.lastLsn()
+                ? packed.get(lsn)
+                : entries.get((int) (lsn - packedLsn() - 1));
     }
 
     /** The ballot of an entry that is held, or of the base. */
     Ballot ballotAt(long lsn) {
+        if (packed != null && lsn > baseLsn && lsn <= packed.lastLsn()) {
+            return packed.ballotAt(lsn);
+        }
         return lsn == baseLsn ? baseBallot : entry(lsn).ballot();
     }
 
@@ -91,16 +116,38 @@ final class ReplicaLog {
                 lastBallot());
         entries.add(entry);
         sizeBytes += entry.sizeBytes();
+        unpackedBytes += entry.sizeBytes();
         if (entry.kind() == LogEntry.Kind.CONFIGURATION) {
             configurations.add(Configuration.of(entry));
         }
     }
 
+    /** Packs the entries up to an LSN, which are never truncated, if that is worth it. */
+    void pack(long toLsn, LogPages pages) {
+        if (unpackedBytes < (long) PAGES_PACKED_AT_ONCE * pages.pageBytes()
+                || toLsn <= packedLsn()) {
+            return;
+        }
+        if (packed == null) {
+            packed = new PackedEntries(pages, baseLsn + 1);
+        }
+        List<LogEntry> moved = entries.subList(0, (int) (toLsn - packedLsn()));
+        moved.forEach(packed::add);
+        unpackedBytes -= LogEntry.sizeBytes(moved);
+        moved.clear();
+    }
+
     /** Removes the entries from {@code lsn} on. */
     void truncateFrom(long lsn) {
-        Invariants.check(lsn > baseLsn, "a log is truncated only above its base", lsn, baseLsn);
+        Invariants.check(
+                lsn > packedLsn(),
+                "a log is truncated only above its base and what is packed",
+                lsn,
+                packedLsn());
         while (lastLsn() >= lsn) {
-            sizeBytes -= entries.removeLast().sizeBytes();
+            int bytes = entries.removeLast().sizeBytes();
+            sizeBytes -= bytes;
+            unpackedBytes -= bytes;
         }
         while (!configurations.isEmpty() && configurations.getLast().lsn() >= lsn) {
             configurations.removeLast();
@@ -113,11 +160,11 @@ final class ReplicaLog {
             return;
         }
         Ballot ballot = ballotAt(lsn);
-        List<LogEntry> cut = entries.subList(0, (int) (lsn - baseLsn));
-        for (LogEntry entry : cut) {
-            sizeBytes -= entry.sizeBytes();
-        }
+        List<LogEntry> cut = entries.subList(0, (int) Math.max(0, lsn - packedLsn()));
+        long bytes = LogEntry.sizeBytes(cut);
         cut.clear();
+        unpackedBytes -= bytes;
+        sizeBytes -= bytes + trimPacked(lsn);
         baseLsn = lsn;
         baseBallot = ballot;
         while (!configurations.isEmpty() && configurations.getFirst().lsn() <= lsn) {
@@ -125,12 +172,27 @@ final class ReplicaLog {
         }
     }
 
+    /** Returns the size of the packed entries up to an LSN, and removes them. */
+    private long trimPacked(long lsn) {
+        if (packed == null) {
+            return 0;
+        }
+        long lastLsn = packed.lastLsn();
+        long bytes = packed.trimTo(Math.min(lsn, lastLsn));
+        if (lsn >= lastLsn) {
+            packed = null;
+        }
+        return bytes;
+    }
+
     /**
      * Forgets all entries: the log now begins above the given entry, whose effects came otherwise.
      */
     void restartAt(long lsn, Ballot ballot) {
+        trimPacked(lastLsn());
         entries.clear();
         configurations.clear();
+        unpackedBytes = 0;
         sizeBytes = 0;
         baseLsn = lsn;
         baseBallot = ballot;
@@ -141,18 +203,17 @@ final class ReplicaLog {
      * than the bound.
      */
     List<LogEntry> from(long fromLsn, long toLsn, int maxBytes) {
-        int first = (int) (fromLsn - baseLsn - 1);
-        int end = (int) (Math.min(toLsn, lastLsn()) - baseLsn);
-        int last = first;
+        long endLsn = Math.min(toLsn, lastLsn());
+        List<LogEntry> found = new ArrayList<>();
         long bytes = 0;
-        while (last < end && (last == first || bytes < maxBytes)) {
-            bytes += entries.get(last).sizeBytes();
-            last++;
+        for (long lsn = fromLsn; lsn <= endLsn && (lsn == fromLsn || bytes < maxBytes); lsn++) {
+            found.add(entry(lsn));
+            bytes += found.getLast().sizeBytes();
         }
-        return List.copyOf(entries.subList(first, last));
+        return Collections.unmodifiableList(found);
     }
 
     List<LogEntry> all() {
-        return List.copyOf(entries);
+        return from(baseLsn + 1, lastLsn(), Integer.MAX_VALUE);
     }
 }

@@ -164,6 +164,7 @@ final class GroupCluster {
 
     /** A node with its disk and store. */
     final class SimulatedNode implements GroupPort {
+        private final LogPages pages = new LogPages(limits, 0);
         final NodeId id;
         boolean up;
         private double rate = 1;
@@ -310,6 +311,11 @@ final class GroupCluster {
             }
             tick(incarnation);
             flushLater(incarnation);
+        }
+
+        @Override
+        public LogPages pages() {
+            return pages;
         }
 
         private ReplicationGroup open(boolean recovered) {

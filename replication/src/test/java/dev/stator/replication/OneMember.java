@@ -23,6 +23,7 @@ abstract class OneMember {
     /** The member A in its second run; its disk is as fast as thought. */
     final class MemberA implements GroupPort {
         final Leases leases;
+        final LogPages pages;
         final List<Sent> sent = new ArrayList<>();
         final List<NodeMessage> toNodes = new ArrayList<>();
         final RecoveredReplica disk = new RecoveredReplica();
@@ -45,6 +46,7 @@ abstract class OneMember {
 
         /** One that is still to be told what its store holds. */
         MemberA(boolean recovered, long startedAtNanos, List<GroupRecord> records, Limits limits) {
+            pages = new LogPages(limits, startedAtNanos);
             leases = new Leases(A, 2, List.of(A, B, C), TIMING, startedAtNanos);
             RecoveredReplica durable = new RecoveredReplica();
             records.forEach(durable::replay);
@@ -55,6 +57,11 @@ abstract class OneMember {
                             limits,
                             leases,
                             this);
+        }
+
+        @Override
+        public LogPages pages() {
+            return pages;
         }
 
         void receive(NodeId from, GroupMessage message) {

@@ -300,6 +300,7 @@ public final class StorageShard {
                         replicas.all(),
                         shard.awake().onTick(now, parts.handOver.mayCampaign()),
                         now);
+        shard.pages().onTick(now);
         if (shard.intake().walHasRoomToSpare()) {
             shard.checkpoints().onTick(now);
         }

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * chance. So a use changes no reference, a write only one, and neither makes an object that lives
  * long: that is what a garbage collector takes least time for.
  *
+ * <p>A full cache admits few new items. One that is written and not admitted only passes through:
+ * it leaves as soon as the store has it, unless it was used meanwhile.
+ *
  * <p>Single owner; pure. The order in which items leave follows from the calls alone.
  */
 public final class ItemCache {
@@ -35,9 +38,9 @@ public final class ItemCache {
     private static final int CHANCES_MAX = 32;
 
     /**
-     * A full cache takes one of so many items that are read. An item that is read often soon gets
-     * in, and reads of a large table do not replace the whole cache for nothing. A prime, so that
-     * clients that read a few items in turn do not meet it with the same one.
+     * A full cache takes one of so many items. An item that is used often soon gets in, and a large
+     * table does not replace the whole cache between two young collections, which would copy it. A
+     * prime, so that clients that use a few items in turn do not meet it with the same one.
      */
     static final int ADMITTED_EVERY = 11;
 
@@ -47,14 +50,21 @@ public final class ItemCache {
     private final long bytesMax;
     private final Map<Bytes, Image> images = new HashMap<>();
 
-    /** All of them, in the order in which they came or got their last chance. */
+    /** The admitted ones, in the order in which they came or got their last chance. */
     private final Queue<Image> byAge = new ArrayDeque<>();
+
+    /**
+     * The others, in the order in which they came. Their values are those of the store's batches.
+     */
+    private final Queue<Image> passing = new ArrayDeque<>();
 
     /** What the values lie in: the only references that change with each write. */
     final ArraySlots arrays = new ArraySlots();
 
+    /** What the admitted items take. */
     private long bytes;
-    private long readsWhileFull;
+
+    private long offeredWhileFull;
 
     /** Never iterated. */
     private final Set<Owner> forgotten = new HashSet<>();
@@ -86,6 +96,7 @@ public final class ItemCache {
         private int bytes;
 
         private boolean used;
+        private boolean admitted;
 
         private Image(Bytes key, Owner owner) {
             this.key = key;
@@ -133,7 +144,9 @@ public final class ItemCache {
 
     /** The entry of this LSN, committed and on its way to the store, changes an item. */
     void committed(Owner owner, long lsn, StoreWrite write) {
-        put(owner, lsn, Bytes.wrap(write.key()), valueOf(write));
+        Bytes key = Bytes.wrap(write.key());
+        Image known = images.get(key);
+        put(known == null ? add(key, owner, admits()) : use(known, owner), lsn, valueOf(write));
     }
 
     private static @Nullable StoreValue valueOf(StoreWrite write) {
@@ -145,36 +158,51 @@ public final class ItemCache {
 
     /** The store, which has applied the log up to this LSN, was read. */
     void loaded(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
-        if (isFull() && ++readsWhileFull % ADMITTED_EVERY != 0) {
+        if (!admits()) {
             return;
         }
         Image known = images.get(key);
         if (known == null
                 || known.inStore()) { // Else it is a child's, and this a late read of its parent.
-            put(owner, lsn, key, value);
+            put(known == null ? add(key, owner, true) : use(known, owner), lsn, value);
             trim();
         }
     }
 
-    private boolean isFull() {
-        return bytes > bytesMax - bytesMax / FULL_MARGIN_PART;
+    private boolean admits() {
+        boolean isFull = bytes > bytesMax - bytesMax / FULL_MARGIN_PART;
+        return !isFull || ++offeredWhileFull % ADMITTED_EVERY == 0;
     }
 
-    private void put(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
-        Image image = images.get(key);
-        if (image == null) {
-            image = new Image(key, owner);
-            images.put(key, image);
-            byAge.add(image);
+    private Image add(Bytes key, Owner owner, boolean admitted) {
+        Image image = new Image(key, owner);
+        images.put(key, image);
+        if (admitted) {
+            admit(image);
         } else {
-            bytes -= image.bytes;
-            image.used = true;
-            if (!image.owner.equals(owner)) {
-                image.owner = owner;
-            }
+            passing.add(image);
         }
-        image.set(lsn, value);
+        return image;
+    }
+
+    private void admit(Image image) {
+        image.admitted = true;
         bytes += image.bytes;
+        byAge.add(image);
+    }
+
+    private static Image use(Image image, Owner owner) {
+        image.used = true;
+        if (!image.owner.equals(owner)) {
+            image.owner = owner;
+        }
+        return image;
+    }
+
+    private void put(Image image, long lsn, @Nullable StoreValue value) {
+        int before = image.bytes;
+        image.set(lsn, value);
+        bytes += image.admitted ? image.bytes - before : 0;
     }
 
     /**
@@ -182,6 +210,7 @@ public final class ItemCache {
      * still on its way to the store.
      */
     void trim() {
+        trimPassing();
         int chances = CHANCES_MAX;
         while (bytes > bytesMax) {
             Image eldest = byAge.peek();
@@ -202,9 +231,22 @@ public final class ItemCache {
         }
     }
 
+    private void trimPassing() {
+        for (Image next = passing.peek(); next != null; next = passing.peek()) {
+            if (next.used) {
+                admit(next);
+            } else if (next.inStore()) {
+                removed(next);
+            } else {
+                return;
+            }
+            passing.remove();
+        }
+    }
+
     private void removed(Image image) {
         images.remove(image.key);
-        bytes -= image.bytes;
+        bytes -= image.admitted ? image.bytes : 0;
         arrays.free(image.slot);
     }
 
@@ -230,12 +272,15 @@ public final class ItemCache {
     }
 
     private void removeIf(Predicate<Image> isGone) {
-        byAge.removeIf(image -> {
-            boolean gone = isGone.test(image);
-            if (gone) {
-                removed(image);
-            }
-            return gone;
-        });
+        Predicate<Image> removes =
+                image -> {
+                    boolean gone = isGone.test(image);
+                    if (gone) {
+                        removed(image);
+                    }
+                    return gone;
+                };
+        byAge.removeIf(removes);
+        passing.removeIf(removes);
     }
 }

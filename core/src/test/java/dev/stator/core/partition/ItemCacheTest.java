@@ -80,6 +80,35 @@ class ItemCacheTest {
         assertThat(knows(cache, 121)).isTrue();
     }
 
+    @Test
+    void aFullCacheKeepsFewOfTheItemsThatAreWrittenOnceAndThoseThatAreUsedAgain() {
+        ItemCache cache = new ItemCache(100 * VALUE_BYTES);
+        for (int i = 1; i <= 120; i++) {
+            put(cache, replica, i, i);
+        }
+        assertThat(knows(cache, 120)).isTrue();
+        replica.appliedLsn = 118;
+        cache.trim();
+        assertThat(knows(cache, 119)).as("not in the store yet").isTrue();
+        replica.appliedLsn = 120;
+        cache.trim();
+        assertThat(IntStream.rangeClosed(1, 50)).allMatch(number -> knows(cache, number));
+        assertThat(IntStream.rangeClosed(101, 118).filter(number -> knows(cache, number)))
+                .hasSizeBetween(1, 2);
+        assertThat(knows(cache, 120)).isTrue();
+    }
+
+    @Test
+    void itemsThatPassAreForgottenWithTheirPartition() {
+        ItemCache cache = new ItemCache(0);
+        for (int i = 1; i <= 5; i++) {
+            put(cache, replica, i, i);
+        }
+        cache.forget(replica);
+        cache.sweep();
+        assertThat(cache.arrays.taken()).isZero();
+    }
+
     private void load(ItemCache cache, int number) {
         cache.loaded(replica, 1, Bytes.wrap(key(number)), StoreValue.of(new byte[VALUE_BYTES]));
     }

@@ -168,11 +168,11 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     }
 
     /**
-     * The heap by which a node's log entries are bounded. The nodes of one process share the bytes
-     * of each entry, and have only the objects around them for themselves.
+     * The heap by which a node's log entries are bounded. The three nodes of one process each have
+     * more than a third: they also use the shares of messages, which they do not send.
      */
     private long entryHeapBytes() {
-        return nodes == 1 ? heapBytes : heapBytes / 2;
+        return nodes == 1 ? heapBytes : heapBytes / 9 * 4;
     }
 
     private static long share(long ofBytes, int parts, long bytesMax) {

@@ -34,18 +34,15 @@ class MemoryBudgetTest {
         }
     }
 
-    /** The nodes of one process send no messages, and their entries count twice in all. */
+    /** The nodes of one process send no messages, and share the entries that are not packed. */
     private static long sharesOfTheHeap(MemoryBudget budget) {
         Limits limits = budget.replicationLimits(1);
-        long entries =
-                budget.unwrittenBytes()
-                        + 2 * budget.unflushedBytes()
-                        + limits.allLogsBytes()
-                        + limits.unsyncedBytes();
+        long logs = 2 * budget.unflushedBytes() + limits.allLogsBytes();
+        long entries = budget.unwrittenBytes() + limits.unsyncedBytes();
         long messages =
                 budget.outgoingBytes() + budget.incomingBytes() + budget.controlIncomingBytes();
         return budget.requestBytes()
-                + budget.nodes() * (budget.itemCacheBytes() + budget.readBytes())
+                + budget.nodes() * (budget.itemCacheBytes() + budget.readBytes() + logs)
                 + (budget.nodes() == 1 ? entries + messages : 2 * entries);
     }
 

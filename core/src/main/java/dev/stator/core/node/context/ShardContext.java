@@ -16,6 +16,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Leases;
 import dev.stator.replication.Limits;
+import dev.stator.replication.LogPages;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,7 @@ public final class ShardContext {
     private final ItemCache systemCache;
     private final Checkpoints checkpoints;
     private final LogBudget logs;
+    private final LogPages pages;
     private final Intake intake;
     private final LogTickets tickets;
     private final AwakeReplicas awake = new AwakeReplicas();
@@ -80,6 +82,7 @@ public final class ShardContext {
         this.systemCache = new ItemCache(Math.min(SYSTEM_CACHE_BYTES, setup.itemCacheBytes()));
         this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
         this.logs = new LogBudget(setup.limits(), nowNanos);
+        this.pages = new LogPages(setup.limits(), nowNanos);
         this.intake = new Intake(setup.limits(), port, logs);
         this.tickets = new LogTickets(port, intake);
         this.calls = new CallRate(nowNanos);
@@ -88,6 +91,10 @@ public final class ShardContext {
     /** Sets the time of the event that the shard is about to handle. */
     public void beginEvent(long now) {
         nowNanos = now;
+    }
+
+    public LogPages pages() {
+        return pages;
     }
 
     public CallRate calls() {

@@ -19,6 +19,7 @@ import dev.stator.replication.GroupPort;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.KeptLog;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.LogPages;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.RecoveredReplica;
@@ -338,6 +339,11 @@ public final class HostedReplica
                                 descriptor.withMembers(group.baseMembers()), checkpoint)
                         : new ReplicaRecord.Progress(record);
         shard.tickets().append(this, written, shard.nowNanos());
+    }
+
+    @Override
+    public LogPages pages() {
+        return shard.pages();
     }
 
     @Override
