@@ -134,7 +134,14 @@ record EntryEffects(
     StoreBatch toBatch(ReplicaDescriptor partition, LogEntry entry, byte[] state) {
         StoreBatch batch =
                 new StoreBatch(
-                        partition.group().value(), entry.lsn(), state, writes(), rangeDeletes);
+                        partition.group().value(),
+                        entry.lsn(),
+                        state,
+                        writes(),
+                        rangeDeletes,
+                        Optional.empty(),
+                        Optional.empty(),
+                        entry.sizeBytes());
         if (ofState instanceof Command.SplitOff made) {
             return batch.splitting(
                     SplitRows.firstBatch(made, entry.lsn(), PartitionState.decode(state)));

@@ -16,6 +16,7 @@ import java.util.Optional;
  *     must know when it opens its store again; at most {@link #STATE_BYTES_MAX}
  * @param logged an entry that the change log of the node is to keep
  * @param child the first batch of a group that this one splits off; written with it, or not at all
+ * @param entryBytes the size of the entry that the log keeps until this batch is flushed, or 0
  */
 public record StoreBatch(
         long groupId,
@@ -24,7 +25,8 @@ public record StoreBatch(
         List<StoreWrite> writes,
         List<RangeDelete> rangeDeletes,
         Optional<LogEntry> logged,
-        Optional<StoreBatch> child) {
+        Optional<StoreBatch> child,
+        int entryBytes) {
 
     /** Stands for the applied LSN in a batch that removes the group's position from the store. */
     public static final long POSITION_REMOVED = -1;
@@ -51,24 +53,47 @@ public record StoreBatch(
             byte[] state,
             List<StoreWrite> writes,
             List<RangeDelete> rangeDeletes) {
-        this(groupId, appliedLsn, state, writes, rangeDeletes, Optional.empty(), Optional.empty());
+        this(
+                groupId,
+                appliedLsn,
+                state,
+                writes,
+                rangeDeletes,
+                Optional.empty(),
+                Optional.empty(),
+                0);
     }
 
     /** The same, and its entry is kept. */
     public StoreBatch logging(LogEntry entry) {
         return new StoreBatch(
-                groupId, appliedLsn, state, writes, rangeDeletes, Optional.of(entry), child);
+                groupId,
+                appliedLsn,
+                state,
+                writes,
+                rangeDeletes,
+                Optional.of(entry),
+                child,
+                entryBytes);
     }
 
     /** The same with the first batch of a child. */
     public StoreBatch splitting(StoreBatch first) {
         return new StoreBatch(
-                groupId, appliedLsn, state, writes, rangeDeletes, logged, Optional.of(first));
+                groupId,
+                appliedLsn,
+                state,
+                writes,
+                rangeDeletes,
+                logged,
+                Optional.of(first),
+                entryBytes);
     }
 
     /** The same where the node is not to have the child: these ranges of it go. */
     public StoreBatch withoutChild(List<RangeDelete> gone) {
-        return new StoreBatch(groupId, appliedLsn, state, writes, gone, logged, Optional.empty());
+        return new StoreBatch(
+                groupId, appliedLsn, state, writes, gone, logged, Optional.empty(), entryBytes);
     }
 
     /** A batch with an empty state. */

@@ -40,6 +40,9 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     /** The allocator loses up to an eighth of a block cache between its blocks. */
     private static final int CACHE_USED_PARTS = 56;
 
+    /** A memtable grows beyond its least size up to this part of the memory of its store. */
+    private static final int MEMTABLE_PART = 10;
+
     private static final long BLOCK_CACHE_BYTES_MIN = 8 * MIB;
 
     /**
@@ -151,7 +154,15 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
      * is flushed.
      */
     public long unflushedBytes() {
-        return share(entryHeapBytes(), 5, 48 * MIB);
+        return share(entryHeapBytes(), 5, 96 * MIB);
+    }
+
+    /**
+     * The store is also flushed when one log has grown by this much. A longer one would slow its
+     * writers down during a snapshot, and might never be short enough for a checkpoint.
+     */
+    public long groupUnflushedBytes() {
+        return replicationLimits(1).catchUpBytes() / 16 * 7;
     }
 
     /**
@@ -181,9 +192,13 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
 
     // ---- Beside the heap
 
-    /** Of each of the two memtables of a store. */
+    /**
+     * Returns the size of each of the two memtables of a store. One holds all that lies between two
+     * flushes, unless that leaves too little for the block cache.
+     */
     public long memtableBytes() {
-        return unflushedBytes() * 2 / 3;
+        long roomBytes = (totalBytes - bytesBesideStores()) / nodes / MEMTABLE_PART;
+        return Math.clamp(roomBytes, unflushedBytes() * 2 / 3, unflushedBytes() / 4 * 5);
     }
 
     /** Of each store. */
@@ -192,13 +207,13 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return Math.max(restBytes / nodes, BLOCK_CACHE_BYTES_MIN);
     }
 
-    /** Answers wait for their clients beside the heap, within the share of requests. */
     private long bytesBesideCaches() {
-        return heapBytes
-                + heapBytes / PARTS * COLLECTOR_PARTS
-                + RUNTIME_BYTES
-                + requestBytes()
-                + nodes * 2L * memtableBytes();
+        return bytesBesideStores() + nodes * 2L * memtableBytes();
+    }
+
+    /** Answers wait for their clients beside the heap, within the share of requests. */
+    private long bytesBesideStores() {
+        return heapBytes + heapBytes / PARTS * COLLECTOR_PARTS + RUNTIME_BYTES + requestBytes();
     }
 
     /** What the process takes where all shares are full. */

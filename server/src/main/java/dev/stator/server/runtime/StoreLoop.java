@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,17 +98,23 @@ public final class StoreLoop implements AutoCloseable {
      * @param gatherNanos how long what was given waits for more
      * @param unwrittenBytes of heap that may be given and not written. A leader takes no more
      *     writes then. A follower takes what it is sent all the same, however slow its own store is
-     * @param unflushedBytes of heap that are given before the store is flushed, so that logs can be
-     *     cut: shards keep in memory what lies between two flushes
+     * @param unflushedBytes of log entries that are applied before the store is flushed, so that
+     *     logs can be cut: shards keep in memory what lies between two flushes
+     * @param groupUnflushedBytes the same for one group
      * @param memtableBytes the store is flushed before it has been written so much
      */
     public record Bounds(
-            long gatherNanos, long unwrittenBytes, long unflushedBytes, long memtableBytes) {
+            long gatherNanos,
+            long unwrittenBytes,
+            long unflushedBytes,
+            long groupUnflushedBytes,
+            long memtableBytes) {
         public static Bounds of(MemoryBudget memory) {
             return new Bounds(
                     GATHER_NANOS_MAX,
                     memory.unwrittenBytes(),
                     memory.unflushedBytes(),
+                    memory.groupUnflushedBytes(),
                     memory.memtableBytes());
         }
 
@@ -200,7 +207,14 @@ public final class StoreLoop implements AutoCloseable {
 
     private boolean flushing;
     private final List<Runnable> flushesAskedFor = new ArrayList<>();
+
+    /** What was given since the last flush began; see {@link #unflushedBytes}. */
     private long givenSinceFlush;
+
+    /** The sizes of the entries among that, by group, and the largest such sum. */
+    private final Map<Long, Long> entryBytesSinceFlush = new HashMap<>();
+
+    private long longestLogBytes;
     private long writtenSinceFlush;
     private long lastFlushNanos = lastWriteNanos;
     private long lastTidyNanos = lastWriteNanos;
@@ -480,11 +494,27 @@ public final class StoreLoop implements AutoCloseable {
         pendingBytes += apply.bytes();
         StoreBatch batch = apply.batch();
         pending.add(batch);
+        givenSinceFlush += unflushedBytes(apply);
+        longestLogBytes =
+                Math.max(
+                        longestLogBytes,
+                        entryBytesSinceFlush.merge(
+                                batch.groupId(), (long) batch.entryBytes(), Long::sum));
         Map<GroupId, Long> lsns =
                 pendingLsns.computeIfAbsent(apply.shard(), _ -> new LinkedHashMap<>());
         lsns.put(new GroupId(batch.groupId()), batch.appliedLsn());
         batch.child()
                 .ifPresent(child -> lsns.put(new GroupId(child.groupId()), child.appliedLsn()));
+    }
+
+    /**
+     * Returns the heap that a batch accounts for until the flush. The log holds its entry, and the
+     * change log may hold another copy. A start after a crash gives the store all such batches at
+     * once, so many small writes count for more than their entries.
+     */
+    private static long unflushedBytes(Apply apply) {
+        long copies = apply.batch().logged().isPresent() ? 2 : 1;
+        return Math.max(copies * apply.batch().entryBytes(), apply.bytes() / 3 * 2);
     }
 
     private void write() throws IOException {
@@ -499,7 +529,7 @@ public final class StoreLoop implements AutoCloseable {
         if (keepsUp()) {
             keptUpAtNanos = lastWriteNanos;
         }
-        givenSinceFlush += pendingBytes;
+
         pendingBytes = 0;
         unflushed = true;
         SequencedMap<Integer, Map<GroupId, Long>> lsns = pendingLsns;
@@ -520,7 +550,8 @@ public final class StoreLoop implements AutoCloseable {
         boolean longAgo =
                 now - lastFlushNanos >= FLUSH_AFTER_NANOS && (unflushed || !changes.isFlushed());
         boolean due =
-                givenSinceFlush + pendingBytes >= bounds.unflushedBytes()
+                givenSinceFlush >= bounds.unflushedBytes()
+                        || longestLogBytes >= bounds.groupUnflushedBytes()
                         || writtenSinceFlush + pending.sizeBytes()
                                 >= bounds.flushAfterWrittenBytes()
                         || longAgo
@@ -533,6 +564,8 @@ public final class StoreLoop implements AutoCloseable {
         unflushed = false;
         lastFlushNanos = now;
         givenSinceFlush = 0;
+        entryBytesSinceFlush.clear();
+        longestLogBytes = 0;
         writtenSinceFlush = 0;
         List<Runnable> askedFor = List.copyOf(flushesAskedFor);
         flushesAskedFor.clear();

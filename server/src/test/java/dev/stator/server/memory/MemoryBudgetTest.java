@@ -46,6 +46,16 @@ class MemoryBudgetTest {
                 + (budget.nodes() == 1 ? entries + messages : 2 * entries);
     }
 
+    @ParameterizedTest
+    @CsvSource({"384,1,7", "384,3,3", "2048,1,79", "2048,3,28", "8192,1,120"})
+    void memtablesGrowWhereTheBudgetHasRoom(long mib, int nodes, long memtableMib) {
+        long heap = mib * MIB * MemoryBudget.HEAP_PERCENT / 100;
+        MemoryBudget budget = MemoryBudget.of(mib + "m", heap, MACHINE, nodes);
+
+        assertThat(budget.memtableBytes() / MIB).isEqualTo(memtableMib);
+        assertThat(budget.shortfall()).isEmpty();
+    }
+
     @Test
     void withoutASettingItFollowsFromTheHeapAndLeavesAQuarterOfTheMachine() {
         assertThat(MemoryBudget.of(null, 256 * MIB, MACHINE, 3).totalBytes())

@@ -86,7 +86,7 @@ class StoreLoopTest {
     }
 
     static StoreLoop.Bounds bounds(long gatherNanos) {
-        return new StoreLoop.Bounds(gatherNanos, 128 << 20, 48 << 20, 32 << 20);
+        return new StoreLoop.Bounds(gatherNanos, 128 << 20, 48 << 20, 28 << 20, 32 << 20);
     }
 
     private StoreLoop loop(SlowDisk disk, long gatherNanosMax) {
@@ -181,6 +181,40 @@ class StoreLoopTest {
         store.flushes.release();
         assertThat(next()).isEqualTo("flushed 1");
         assertThat(next()).isEqualTo("first");
+    }
+
+    /** Gives it an entry that writes nothing, such as the delete of a large item with an index. */
+    private void applyEntry(long group, long lsn, int mebibytes) {
+        loop.apply(
+                0,
+                new StoreBatch(
+                        group,
+                        lsn,
+                        new byte[0],
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        mebibytes << 20));
+        loop.hasten(Urgency.NOW);
+    }
+
+    @Test
+    void theStoreIsFlushedWhenOneLogOrAllTogetherHaveGrownByTheirBound() throws Exception {
+        store.flushes.release(2);
+        applyEntry(GROUP, 1, 27);
+        assertThat(next()).isEqualTo("applied 1");
+        applyEntry(GROUP, 2, 1);
+        assertThat(next()).isEqualTo("applied 2");
+        assertThat(news.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 2");
+
+        applyEntry(GROUP + 1, 1, 27);
+        assertThat(next()).isEqualTo("applied null");
+        applyEntry(GROUP, 3, 20);
+        assertThat(next()).isEqualTo("applied 3");
+        applyEntry(GROUP, 4, 1);
+        assertThat(next()).isEqualTo("applied 4");
+        assertThat(news.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 4");
     }
 
     @Test

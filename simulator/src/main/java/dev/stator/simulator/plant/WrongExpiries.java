@@ -89,6 +89,7 @@ final class WrongExpiries {
                 writes,
                 batch.rangeDeletes(),
                 batch.logged(),
-                batch.child());
+                batch.child(),
+                batch.entryBytes());
     }
 }

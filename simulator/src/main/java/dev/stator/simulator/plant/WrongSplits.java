@@ -56,7 +56,8 @@ final class WrongSplits {
                     writes,
                     batch.rangeDeletes(),
                     batch.logged(),
-                    batch.child());
+                    batch.child(),
+                    batch.entryBytes());
         }
     }
 
