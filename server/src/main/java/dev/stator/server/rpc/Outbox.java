@@ -3,12 +3,12 @@ package dev.stator.server.rpc;
 import dev.stator.replication.GroupId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class Outbox {
     private final Queue<byte[]> urgentMessages = new ConcurrentLinkedQueue<>();
     private final AtomicLong urgentBytes = new AtomicLong();
 
-    private final Queue<byte[]> shortMessages = new ConcurrentLinkedQueue<>();
+    private final ShortMessages shortMessages = new ShortMessages();
     private final Queue<LongMessage> longMessages = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
 
@@ -63,31 +63,33 @@ final class Outbox {
     }
 
     /**
+     * Copies a message from the first bytes of an array.
+     *
      * @return false where it is turned away
      */
-    boolean add(byte[] content, SendOrder order) {
-        boolean fitsFrame = content.length <= Frames.CONTENT_BYTES_MAX;
+    boolean add(byte[] content, int length, SendOrder order) {
+        boolean fitsFrame = length <= Frames.CONTENT_BYTES_MAX;
         if (order instanceof SendOrder.Urgent && fitsFrame) {
-            boolean taken = reserveUrgent(content.length);
+            boolean taken = reserveUrgent(length);
             if (taken) {
-                urgentMessages.add(content);
+                urgentMessages.add(Arrays.copyOf(content, length));
             }
             return taken;
         }
-        if (content.length > Frames.MESSAGE_BYTES_MAX
-                || !budget.tryTake(content.length, bytes.get())) {
+        if (length > Frames.MESSAGE_BYTES_MAX || !budget.tryTake(length, bytes.get())) {
             return false;
         }
-        bytes.addAndGet(content.length);
+        bytes.addAndGet(length);
         GroupId group = order instanceof SendOrder.InGroup(GroupId of) ? of : null;
         if (fitsFrame && (group == null || !holdsBack(group))) {
             shortAdded.incrementAndGet();
-            shortMessages.add(content);
+            shortMessages.add(content, length);
         } else {
             if (group != null) {
                 groupsInLong.merge(group, 1, Integer::sum);
             }
-            longMessages.add(new LongMessage(content, group, shortAdded.get()));
+            longMessages.add(
+                    new LongMessage(Arrays.copyOf(content, length), group, shortAdded.get()));
         }
         return true;
     }
@@ -121,8 +123,8 @@ final class Outbox {
     /** Urgent and short messages in one buffer, and one part of a long one; null for nothing. */
     @Nullable ByteBuf nextBatch(ByteBufAllocator allocator) {
         ByteBuf batch = allocator.buffer();
-        takeWhole(urgentMessages, this::releaseUrgent, batch);
-        shortLeft += takeWhole(shortMessages, this::release, batch);
+        takeUrgent(batch);
+        shortLeft += shortMessages.moveTo(batch, BATCH_BYTES, this::release);
         LongMessage current = leaving == null ? nextLong() : leaving;
         if (current != null) {
             takePart(current, batch);
@@ -134,17 +136,14 @@ final class Outbox {
         return null;
     }
 
-    private static int takeWhole(Queue<byte[]> messages, IntConsumer release, ByteBuf batch) {
-        int taken = 0;
-        for (byte[] content = messages.peek();
+    private void takeUrgent(ByteBuf batch) {
+        for (byte[] content = urgentMessages.peek();
                 content != null && batch.readableBytes() < BATCH_BYTES;
-                content = messages.peek()) {
+                content = urgentMessages.peek()) {
             Frames.append(batch, Frames.WHOLE, content);
-            messages.remove();
-            release.accept(content.length);
-            taken++;
+            urgentMessages.remove();
+            releaseUrgent(content.length);
         }
-        return taken;
     }
 
     private @Nullable LongMessage nextLong() {
@@ -187,15 +186,17 @@ final class Outbox {
             current = longMessages.poll();
         }
         leaving = null;
-        int shortOnes = clear(shortMessages, this::release);
+        int shortOnes = shortMessages.clear(this::release);
         shortLeft += shortOnes;
-        return forgotten + shortOnes + clear(urgentMessages, this::releaseUrgent);
+        return forgotten + shortOnes + clearUrgent();
     }
 
-    private static int clear(Queue<byte[]> messages, IntConsumer release) {
+    private int clearUrgent() {
         int forgotten = 0;
-        for (byte[] content = messages.poll(); content != null; content = messages.poll()) {
-            release.accept(content.length);
+        for (byte[] content = urgentMessages.poll();
+                content != null;
+                content = urgentMessages.poll()) {
+            releaseUrgent(content.length);
             forgotten++;
         }
         return forgotten;

@@ -134,12 +134,12 @@ final class RpcPeer {
      *
      * @return false where it is certainly not going to arrive
      */
-    boolean add(byte[] content, SendOrder order) {
+    boolean add(byte[] content, int length, SendOrder order) {
         if (open != null) {
             adding.incrementAndGet();
             try {
                 if (open != null) {
-                    return take(content, order);
+                    return take(content, length, order);
                 }
             } finally {
                 adding.decrementAndGet();
@@ -154,8 +154,8 @@ final class RpcPeer {
      * The second half of sending. The connection may have been lost since the sender looked for it;
      * then the loss of the message is told like that of those before it.
      */
-    boolean take(byte[] content, SendOrder order) {
-        if (!outbox.add(content, order)) {
+    boolean take(byte[] content, int length, SendOrder order) {
+        if (!outbox.add(content, length, order)) {
             dropped.incrementAndGet();
             return false;
         }

@@ -229,20 +229,20 @@ public final class RpcTransport implements Transport, AutoCloseable {
     private void add(RpcPeer peer, Envelope envelope) {
         if (FeatureLevel.isHeldBack(envelope.message(), levels.offered(), peer.readsUpTo())) {
             losses.notUnderstood(envelope);
-        } else if (!peer.add(encode(envelope), orderOf(envelope))) {
+        } else if (!encodeFor(peer, envelope)) {
             losses.undelivered(envelope);
         }
     }
 
-    /** In memory that is used again, so that a message takes one array. */
-    private byte[] encode(Envelope envelope) {
+    /** Encodes into memory that is reused, and returns whether the peer has taken a copy. */
+    private boolean encodeFor(RpcPeer peer, Envelope envelope) {
         BinaryWriter writer = writers.get();
         writer.reset();
         MessageCodec.write(writer, envelope);
         if (writer.unsafeArray().length > KEPT_BYTES_MAX) {
             writers.remove();
         }
-        return writer.toByteArray();
+        return peer.add(writer.unsafeArray(), writer.size(), orderOf(envelope));
     }
 
     /**

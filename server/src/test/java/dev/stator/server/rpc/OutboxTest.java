@@ -6,7 +6,9 @@ import dev.stator.replication.GroupId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
@@ -22,6 +24,14 @@ class OutboxTest {
         byte[] content = new byte[length];
         content[0] = (byte) name;
         return content;
+    }
+
+    /** Adds it from a longer array, which is overwritten afterwards. */
+    private boolean add(byte[] content, SendOrder order) {
+        byte[] lent = Arrays.copyOf(content, content.length + 1);
+        boolean taken = outbox.add(lent, content.length, order);
+        Arrays.fill(lent, (byte) 0);
+        return taken;
     }
 
     /** The names of the messages in the order in which they arrive whole. */
@@ -53,63 +63,78 @@ class OutboxTest {
 
     @Test
     void messagesOfOneGroupKeepTheirOrder() {
-        outbox.add(message(1, LONG), GROUP);
-        outbox.add(message(2, SHORT), GROUP);
-        outbox.add(message(3, SHORT), OTHER_GROUP);
-        outbox.add(message(4, LONG), GROUP);
-        outbox.add(message(5, SHORT), GROUP);
+        add(message(1, LONG), GROUP);
+        add(message(2, SHORT), GROUP);
+        add(message(3, SHORT), OTHER_GROUP);
+        add(message(4, LONG), GROUP);
+        add(message(5, SHORT), GROUP);
         List<Integer> arrived = arrivals();
         assertThat(arrived).startsWith(3);
         assertThat(arrived).containsExactly(3, 1, 2, 4, 5);
         assertThat(outbox.queuedBytes()).isZero();
 
-        outbox.add(message(6, SHORT), GROUP);
-        outbox.add(message(7, LONG), new SendOrder.Any());
-        outbox.add(message(8, SHORT), GROUP);
+        add(message(6, SHORT), GROUP);
+        add(message(7, LONG), new SendOrder.Any());
+        add(message(8, SHORT), GROUP);
         assertThat(arrivals()).as("nothing of the group is long any more").containsExactly(6, 8, 7);
     }
 
     @Test
     void aLongMessageDoesNotOvertakeShortOnesOfItsGroup() {
         for (int i = 0; i < 200; i++) {
-            outbox.add(message(1, 10_000), OTHER_GROUP);
+            add(message(1, 10_000), OTHER_GROUP);
         }
-        outbox.add(message(2, SHORT), GROUP);
-        outbox.add(message(3, LONG), GROUP);
+        add(message(2, SHORT), GROUP);
+        add(message(3, LONG), GROUP);
         assertThat(arrivals()).endsWith(2, 3);
     }
 
     @Test
     void urgentMessagesGoFirstAndHaveABoundOfTheirOwn() {
         int added = 0;
-        while (outbox.add(message(1, LONG), GROUP)) {
+        while (add(message(1, LONG), GROUP)) {
             added++;
         }
-        assertThat(outbox.add(message(2, SHORT), new SendOrder.Urgent())).isTrue();
+        assertThat(add(message(2, SHORT), new SendOrder.Urgent())).isTrue();
         assertThat(arrivals()).hasSize(added + 1).startsWith(2);
-        while (outbox.add(message(3, SHORT), new SendOrder.Urgent())) {
+        while (add(message(3, SHORT), new SendOrder.Urgent())) {
             assertThat(outbox.queuedBytes()).isLessThanOrEqualTo(Outbox.URGENT_BYTES_MAX);
         }
-        assertThat(outbox.add(message(4, SHORT), GROUP)).isTrue();
+        assertThat(add(message(4, SHORT), GROUP)).isTrue();
+    }
+
+    @Test
+    void shortMessagesKeepTheirOrderInAndBesideTheReusedBuffer() {
+        int half = ShortMessages.REUSED_BYTES / 2;
+        add(message(1, half), GROUP);
+        add(message(2, half), GROUP);
+        add(message(3, SHORT), GROUP);
+        add(message(4, Frames.CONTENT_BYTES_MAX), GROUP);
+        Objects.requireNonNull(outbox.nextBatch(UnpooledByteBufAllocator.DEFAULT)).release();
+        add(message(5, SHORT), GROUP);
+        add(message(6, SHORT), GROUP);
+        add(message(7, LONG), GROUP);
+        assertThat(arrivals()).containsExactly(3, 4, 5, 6, 7);
+        assertThat(outbox.queuedBytes()).isZero();
     }
 
     @Test
     void whatIsClearedIsCountedAndHoldsNothingBack() {
-        outbox.add(message(1, LONG), GROUP);
-        outbox.add(message(2, SHORT), GROUP);
-        outbox.add(message(3, SHORT), OTHER_GROUP);
+        add(message(1, LONG), GROUP);
+        add(message(2, SHORT), GROUP);
+        add(message(3, SHORT), OTHER_GROUP);
         ByteBuf part = outbox.nextBatch(UnpooledByteBufAllocator.DEFAULT);
         assertThat(part).isNotNull();
         part.release();
         assertThat(outbox.clear()).isEqualTo(2);
         assertThat(outbox.queuedBytes()).isZero();
-        outbox.add(message(4, SHORT), GROUP);
-        outbox.add(message(5, LONG), GROUP);
+        add(message(4, SHORT), GROUP);
+        add(message(5, LONG), GROUP);
         assertThat(arrivals()).containsExactly(4, 5);
 
-        outbox.add(message(6, SHORT), OTHER_GROUP);
+        add(message(6, SHORT), OTHER_GROUP);
         assertThat(outbox.clear()).isOne();
-        outbox.add(message(7, LONG), GROUP);
+        add(message(7, LONG), GROUP);
         assertThat(arrivals()).containsExactly(7);
     }
 }

@@ -66,7 +66,7 @@ class RpcPeerTest {
     @Test
     void aMessageThatWasTakenAfterTheConnectionWasLostIsReportedAsLost() throws Exception {
         RpcPeer peer = peerAt(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        assertThat(peer.take(new byte[] {1}, new SendOrder.Any())).isTrue();
+        assertThat(peer.take(new byte[] {1}, 1, new SendOrder.Any())).isTrue();
         peer.wakeUp();
         assertThat(reported.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(peer.dropped()).isOne();
@@ -82,7 +82,7 @@ class RpcPeerTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ExecutorService threads = Executors.newFixedThreadPool(SENDERS)) {
             RpcPeer peer = peerAt((InetSocketAddress) listener.getLocalSocketAddress());
-            peer.add(new byte[1], new SendOrder.Any());
+            peer.add(new byte[1], 1, new SendOrder.Any());
             try (Socket socket = listener.accept()) {
                 socket.setSoTimeout(30_000);
                 DataInputStream in =
@@ -109,7 +109,7 @@ class RpcPeerTest {
 
     private static int sendUntilRefused(RpcPeer peer) {
         int taken = 0;
-        while (taken < 50_000 && peer.add(new byte[1], new SendOrder.Any())) {
+        while (taken < 50_000 && peer.add(new byte[1], 1, new SendOrder.Any())) {
             taken++;
         }
         return taken;
