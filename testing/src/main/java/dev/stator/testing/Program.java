@@ -27,7 +27,7 @@ final class Program {
 
     /** As {@code bin/programs} has it. */
     static final String TUNING =
-            "-XX:+UseG1GC -XX:G1PeriodicGCInterval=300000"
+            "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=300000"
                     + " -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9";
 
     static final String JVM_FLAGS =
