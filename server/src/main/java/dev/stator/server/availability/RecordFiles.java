@@ -1,5 +1,6 @@
 package dev.stator.server.availability;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
@@ -146,6 +147,8 @@ final class RecordFiles {
             if (!isOld && bytes() + limits.fileBytes() <= limits.bytesMax()) {
                 return;
             }
+            long newest = files.lastKey();
+            Invariants.check(first < newest, "the history keeps its newest file", first, newest);
             files.remove(first);
             disk.delete(prefix + first);
         }

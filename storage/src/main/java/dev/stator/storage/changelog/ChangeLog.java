@@ -134,7 +134,7 @@ public final class ChangeLog implements AutoCloseable {
         for (ChangeFile.Name name : names) {
             lastNumber = name.number();
             if (!name.sealed() && names.contains(new ChangeFile.Name(name.number(), true))) {
-                disk.delete(name.toString()); // It was sealed, and not deleted yet.
+                deleteReplaced(name);
             } else {
                 load(name, name.equals(names.getLast()));
             }
@@ -144,11 +144,32 @@ public final class ChangeLog implements AutoCloseable {
         }
     }
 
-    private void load(ChangeFile.Name name, boolean isNewest) throws IOException {
-        FileScan.Result found;
+    private FileScan.Result scan(ChangeFile.Name name) throws IOException {
         try (DiskFile file = disk.open(name.toString())) {
-            found = FileScan.scan(file, name, name.format(node));
+            return FileScan.scan(file, name, name.format(node));
         }
+    }
+
+    /** Deletes a file that was sealed just before a crash. */
+    private void deleteReplaced(ChangeFile.Name name) throws IOException {
+        FileScan.Result open = scan(name);
+        FileScan.Result sealed = scan(new ChangeFile.Name(name.number(), true));
+        if (open.clean() && sealed.clean()) {
+            checkReplaces(sealed.file(), open.file());
+        }
+        disk.delete(name.toString());
+    }
+
+    private static void checkReplaces(ChangeFile sealed, ChangeFile file) {
+        Invariants.check(
+                sealed.index().lastLsns().equals(file.index().lastLsns()),
+                "a sealed file has each group as far as the file that it replaces",
+                sealed.name(),
+                file.name());
+    }
+
+    private void load(ChangeFile.Name name, boolean isNewest) throws IOException {
+        FileScan.Result found = scan(name);
         if (found.tornBytes() > 0) {
             LOG.info("{}: cut {} bytes of an unfinished write off", name, found.tornBytes());
         }
@@ -412,11 +433,7 @@ public final class ChangeLog implements AutoCloseable {
             sealed = merge(file, source, target, name);
             target.sync();
         }
-        Invariants.check(
-                sealed.index().lastLsns().equals(file.index().lastLsns()),
-                "a sealed file has each group as far as the file that it replaces",
-                name,
-                file.name());
+        checkReplaces(sealed, file);
         files.finish(name);
         files.put(sealed);
         if (!file.name().sealed()) {
