@@ -3,14 +3,15 @@ package dev.stator.core.partition;
 import static dev.stator.core.format.Dating.SHORT_JUMP_MICROS;
 import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
 
+import dev.stator.core.format.ClockState;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Notices when a shard's wall clock jumps against the monotonic clock. The shard cannot know
- * whether the clock was right before the jump or after it, so it doubts the moments between.
+ * Notices when a node's wall clock jumps against the monotonic clock. The node cannot know whether
+ * the clock was right before the jump or after it, so it doubts the moments between.
  */
 public final class ClockJumps {
     /** How long a jump is remembered, and how far back a correction of unknown cause is doubted. */
@@ -25,6 +26,9 @@ public final class ClockJumps {
      * A node whose clock alone has gone back leads nothing after this time, and so doubts no past.
      */
     private static final long DEPOSED_MICROS = TimeUnit.SECONDS.toMicros(15);
+
+    /** Marks tell of a correction for so long. */
+    private static final long TOLD_MICROS = 2 * SHORT_JUMP_MICROS;
 
     private final LongSupplier wallMicros;
     private final LongSupplier monotonicMicros;
@@ -44,47 +48,95 @@ public final class ClockJumps {
 
     private long landedMicros;
 
-    private Doubt corrected = Doubt.NONE;
+    private Doubt corrected;
 
-    public ClockJumps(LongSupplier wallMicros, LongSupplier monotonicMicros, long settleLagMicros) {
+    /** Whether the correction is from before the start, and nothing has been led since. */
+    private boolean awaitsLeader;
+
+    /**
+     * @param past what an earlier run knew. A jump since then counts as one at the start
+     */
+    public ClockJumps(
+            LongSupplier wallMicros,
+            LongSupplier monotonicMicros,
+            long settleLagMicros,
+            ClockState past) {
         waitMicros = Math.min(settleLagMicros, DEPOSED_MICROS);
         this.wallMicros = wallMicros;
         this.monotonicMicros = monotonicMicros;
-        startedMicros = monotonicMicros.getAsLong();
-        read();
+        lastMicros = past.lastMicros();
+        offsetMicros = past.offsetMicros();
+        aheadMicros = past.aheadMicros();
+        jumpMicros = past.jumpMicros();
+        landedMicros = past.landedMicros();
+        corrected = past.corrected();
+        long monotonic = monotonicMicros.getAsLong();
+        long downMicros =
+                offsetMicros == ClockState.NO_OFFSET ? 0 : monotonic - (lastMicros - offsetMicros);
+        startedMicros = monotonic - downMicros - past.watchedMicros();
+        if (!corrected.isEmpty()) {
+            landedMicros = lastMicros + downMicros;
+        }
+        read(downMicros);
+        awaitsLeader = !corrected.isEmpty();
+        if (awaitsLeader) {
+            landedMicros = lastMicros;
+        }
     }
 
-    private void read() {
+    /** Reads the clocks, and returns what a later run needs. */
+    public ClockState state() {
+        read(0);
+        return new ClockState(
+                lastMicros,
+                offsetMicros,
+                offsetMicros == ClockState.NO_OFFSET
+                        ? 0
+                        : lastMicros - offsetMicros - startedMicros,
+                aheadMicros,
+                jumpMicros,
+                landedMicros,
+                lastMicros - landedMicros < TOLD_MICROS ? corrected : Doubt.NONE);
+    }
+
+    /**
+     * @param downMicros for how long the node has not run before this reading
+     */
+    private void read(long downMicros) {
         for (int i = 0; i < READINGS_MAX; i++) {
             long monotonic = monotonicMicros.getAsLong();
             long wall = wallMicros.getAsLong();
             if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
-                long jump = lastMicros == 0 ? 0 : wall - monotonic - offsetMicros;
+                long jump =
+                        offsetMicros == ClockState.NO_OFFSET ? 0 : wall - monotonic - offsetMicros;
                 lastMicros = wall;
                 offsetMicros = wall - monotonic;
                 if (Math.abs(jump) > TOLERANCE_MICROS) {
-                    jumped(jump);
+                    jumped(jump, downMicros);
                 }
                 return;
             }
         }
     }
 
-    private void jumped(long micros) {
+    private void jumped(long micros, long downMicros) {
         long leftMicros = lastMicros - micros;
         long lastedMicros = leftMicros - landedMicros;
         boolean returns =
                 aheadMicros > TOLERANCE_MICROS && Math.abs(jumpMicros + micros) <= TOLERANCE_MICROS;
-        boolean staysBack =
-                lastedMicros < 2 * SHORT_JUMP_MICROS && jumpMicros + micros < -TOLERANCE_MICROS;
+        boolean staysBack = lastedMicros < TOLD_MICROS && jumpMicros + micros < -TOLERANCE_MICROS;
         Doubt earlier = staysBack ? corrected : Doubt.NONE;
+        // Marks show a longer jump by themselves, unless its timestamps have passed meanwhile.
+        long unseenMicrosMax = Math.max(Dating.CORRECTION_MICROS_MAX, downMicros + TOLD_MICROS);
         corrected = Doubt.NONE;
         if (micros < 0 && returns && lastedMicros >= SHORT_JUMP_MICROS) {
             corrected = new Doubt(lastMicros - lastedMicros, leftMicros, false);
-        } else if (micros < 0 && !returns && -micros <= Dating.CORRECTION_MICROS_MAX) {
+        } else if (micros < 0 && !returns && -micros <= unseenMicrosMax) {
             corrected =
                     new Doubt(
-                            Math.max(startedMicros + offsetMicros, lastMicros - MEMORY_MICROS),
+                            Math.max(
+                                    startedMicros + offsetMicros,
+                                    lastMicros - downMicros - MEMORY_MICROS),
                             leftMicros,
                             false);
         }
@@ -97,7 +149,7 @@ public final class ClockJumps {
     /** Returns the doubt about what is made at this reading of the wall clock. */
     Doubt doubtAt(long nowMicros) {
         if (nowMicros != lastMicros) {
-            read();
+            read(0);
         }
         long ageMicros = lastMicros - landedMicros;
         if (Math.abs(aheadMicros) <= TOLERANCE_MICROS || ageMicros >= MEMORY_MICROS) {
@@ -115,10 +167,18 @@ public final class ClockJumps {
                 : Doubt.NONE;
     }
 
-    /** Returns this reading of the wall clock, or a higher one before a recent correction. */
-    long highestAt(long nowMicros) {
+    /**
+     * Tells that a leadership begins at this reading of the wall clock.
+     *
+     * @return the reading, or a higher one before a recent correction
+     */
+    long beginLeadership(long nowMicros) {
         var _ = doubtAt(nowMicros);
-        boolean isRecent = lastMicros - landedMicros < 2 * SHORT_JUMP_MICROS;
+        if (awaitsLeader && !corrected.isEmpty() && lastMicros - landedMicros < MEMORY_MICROS) {
+            landedMicros = lastMicros; // The other nodes may have started much later.
+        }
+        awaitsLeader = false;
+        boolean isRecent = lastMicros - landedMicros < TOLD_MICROS;
         return Math.max(nowMicros, isRecent ? corrected.toMicros() : 0);
     }
 
@@ -127,8 +187,6 @@ public final class ClockJumps {
      */
     Doubt corrected() {
         long ageMicros = lastMicros - landedMicros;
-        return ageMicros >= waitMicros && ageMicros < 2 * SHORT_JUMP_MICROS
-                ? corrected
-                : Doubt.NONE;
+        return ageMicros >= waitMicros && ageMicros < TOLD_MICROS ? corrected : Doubt.NONE;
     }
 }

@@ -155,7 +155,8 @@ final class Timestamps {
         settle(host.maySettleMicros());
         long nowMicros = nowMicros();
         ClockJumps jumps = host.clockJumps();
-        datedMicros = Math.max(datedMicros, jumps == null ? nowMicros : jumps.highestAt(nowMicros));
+        datedMicros =
+                Math.max(datedMicros, jumps == null ? nowMicros : jumps.beginLeadership(nowMicros));
         corrected = Doubt.NONE;
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.ClockState;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
@@ -344,6 +345,11 @@ final class ModelNode implements ShardPort {
         @Override
         public long monotonicMicros() {
             return wallClockMillis() * 1000;
+        }
+
+        @Override
+        public ClockState clockAtStart() {
+            return ClockState.NONE;
         }
 
         @Override

@@ -5,6 +5,7 @@ import static dev.stator.core.partition.Requests.key;
 import static dev.stator.core.partition.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.ClockState;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
@@ -14,7 +15,9 @@ import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.codec.BinaryReader;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +37,9 @@ class DatingTest {
     @BeforeEach
     void setClock() {
         pass(0, 0);
-        host.clockJumps = new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 0);
+        host.clockJumps =
+                new ClockJumps(
+                        () -> host.wallClockMillis * 1000, () -> rightMicros, 0, ClockState.NONE);
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -147,12 +152,56 @@ class DatingTest {
     @Test
     void aNodeOfAClusterDoubtsThePastOnlyIfItGoesOnLeading() {
         host.clockJumps =
-                new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 60 * SECOND);
+                new ClockJumps(
+                        () -> host.wallClockMillis * 1000,
+                        () -> rightMicros,
+                        60 * SECOND,
+                        ClockState.NONE);
         leader.call(put("a", 1));
         pass(10 * SECOND, -3 * SECOND);
         assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
         pass(15 * SECOND, -3 * SECOND);
         assertThat(leader.partition.datingOfMark(START).doubt().isEmpty()).isFalse();
+    }
+
+    private void restart(long downMicros, long aheadMicros, UnaryOperator<ClockState> kept) {
+        ClockState past = kept.apply(Objects.requireNonNull(host.clockJumps).state());
+        leader.partition.stopLeading();
+        pass(downMicros, aheadMicros);
+        host.clockJumps =
+                new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 0, past);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8 * SECOND, 2 * HOUR})
+    void aClockThatIsSetBackBetweenTwoRunsMayHaveBeenAheadInTheFirst(long micros) {
+        pass(3 * HOUR, 0);
+        restart(5 * HOUR, -micros, past -> past);
+        pass(5 * 60 * SECOND, -micros);
+        leader.lead();
+        assertThat(leader.partition.datingOfMark(START).doubt())
+                .isEqualTo(new Doubt(START + 2 * HOUR - micros, START + 8 * HOUR, false));
+    }
+
+    @Test
+    void aStartFarInThePastDoubtsNoMomentOfTheEarlierRun() {
+        pass(3 * HOUR, 0);
+        restart(HOUR, -50 * HOUR, past -> past);
+        leader.lead();
+        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
+    }
+
+    @Test
+    void aCorrectionIsToldAfterARebootUnlessThereWasTimeBefore() {
+        pass(10 * SECOND, -3 * SECOND);
+        restart(HOUR, -3 * SECOND, ClockState::afterReboot);
+        leader.lead();
+        assertThat(leader.partition.datingOfMark(START).doubt())
+                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND, false));
+        pass(120 * SECOND, -3 * SECOND);
+        restart(SECOND, -3 * SECOND, past -> past);
+        leader.lead();
+        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
     }
 
     @Test

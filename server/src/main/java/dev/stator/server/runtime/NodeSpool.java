@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.format.ClockState;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
@@ -7,6 +8,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.StepThread;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.archive.spool.PlaceCheck;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
@@ -14,6 +16,7 @@ import dev.stator.storage.archive.spool.SpoolOptions;
 import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.disk.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -25,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The spool of a node with its two threads. One writes the files, and one uploads them, so that a
- * silent object store delays no flush. No failure of either stops the node.
+ * The spool of a node with its threads. One writes the files, and one uploads them, so that a
+ * silent object store delays no flush. A third watches the clock. No failure of these stops the
+ * node.
  */
 public final class NodeSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSpool.class);
@@ -42,6 +46,8 @@ public final class NodeSpool implements AutoCloseable {
     private final Uploader uploader;
     private final PlaceCheck place;
     private final StepThread uploads;
+    private final ClockFile clock;
+    private final StepThread clockWatch;
 
     /**
      * Holds one write at most, and one flush for each replica. Its thread starts with the first.
@@ -78,6 +84,17 @@ public final class NodeSpool implements AutoCloseable {
                         this::upload,
                         cause -> LOG.error("{} uploads nothing more to the archive", name, cause));
         Host host = new Host();
+        this.clock =
+                new ClockFile(
+                        directory.dataDirectory(),
+                        MachineBoot.present(),
+                        () -> TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()),
+                        host::lost);
+        this.clockWatch =
+                new StepThread(
+                        name + "-clock",
+                        this::watchClock,
+                        cause -> LOG.error("{} no longer records its clock", name, cause));
         this.spool = Spool.open(host, options(plan, archive, directory));
         Uploader.Setup setup =
                 new Uploader.Setup(
@@ -109,6 +126,24 @@ public final class NodeSpool implements AutoCloseable {
 
     public void start() {
         uploads.start();
+        clockWatch.start();
+    }
+
+    private long watchClock() throws IOException {
+        boolean mayStore = spool.isInUse() && featureLevel.getAsInt() >= FeatureLevel.DATINGS;
+        if (mayStore) {
+            directory.prepareWrites();
+        }
+        try {
+            clock.step(mayStore);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return ClockFile.STEP_MILLIS;
+    }
+
+    ClockState clockAtStart() {
+        return clock.atStart();
     }
 
     private long upload() throws IOException {
@@ -167,6 +202,7 @@ public final class NodeSpool implements AutoCloseable {
     @Override
     public void close() {
         uploads.close();
+        clockWatch.close();
         writer.shutdown();
         orLog(spool::close);
     }

@@ -21,8 +21,13 @@ public record SpoolDirectory(
                 : Optional.empty();
     }
 
+    /** Records the feature level, which comes before anything of that level. */
+    void prepareWrites() throws IOException {
+        room.withoutWaiting().prepareWrites();
+    }
+
     Disk create() throws IOException {
-        room.withoutWaiting().prepareWrites(); // The feature level is recorded first.
+        prepareWrites();
         return dataDirectory.subdirectory(NAME);
     }
 

@@ -6,6 +6,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.archive.spool.ClockFile;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,11 +24,13 @@ interface ArchiveHost extends ProcessTime {
 
     long wallClockMillis();
 
+    ClockFile.Boot boot();
+
     /** Runs the action when the store has the batches given so far, and no later ones. */
     void afterBatches(Runnable action);
 
-    /** Returns whether the feature level in force allows a spool. */
-    boolean maySpool();
+    /** Returns whether a feature level is in force. */
+    boolean hasLevel(int level);
 
     /** Has the node's router write rows of a restore. */
     void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then);

@@ -93,6 +93,10 @@ final class NodeFiles {
                 });
     }
 
+    Disk directory() {
+        return disk;
+    }
+
     boolean hasSpool() throws IOException {
         return disk.list().contains(SPOOL_DIRECTORY);
     }

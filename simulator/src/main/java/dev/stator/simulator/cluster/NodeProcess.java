@@ -13,7 +13,6 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -25,6 +24,7 @@ import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.identity.RunHistory;
@@ -459,9 +459,14 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
     }
 
     @Override
-    public boolean maySpool() {
+    public ClockFile.Boot boot() {
+        return node.boot();
+    }
+
+    @Override
+    public boolean hasLevel(int level) {
         Versions versions = node.cluster().versions();
-        return !versions.isUpgrade() || versions.inForceAt(node) >= FeatureLevel.ARCHIVE;
+        return !versions.isUpgrade() || versions.inForceAt(node) >= level;
     }
 
     @Override

@@ -26,6 +26,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.SimulatedDisk;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +85,7 @@ public final class SimulatedNode {
     private final ForgottenGroups forgotten = new ForgottenGroups();
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
+    private long bootNanos;
     private long downSinceNanos;
     private long diskFullUntilNanos;
     private @Nullable NodeProcess process;
@@ -342,6 +345,12 @@ public final class SimulatedNode {
         }
     }
 
+    ClockFile.Boot boot() {
+        return new ClockFile.Boot(
+                Long.toString(bootNanos),
+                () -> TimeUnit.NANOSECONDS.toMicros(simulation().nowNanos() - bootNanos));
+    }
+
     private NodeFiles openFiles() throws IOException {
         boolean takesOldName = starts == 1 || bug() == PlantedBug.WIPED_DISK_VOTES;
         UUID fresh = new UUID(random.nextLong(), random.nextLong());
@@ -391,6 +400,7 @@ public final class SimulatedNode {
         switch (kind) {
             case POWER -> {
                 simulation().happened(RareEvent.POWER_LOST);
+                bootNanos = simulation().nowNanos();
                 disk.crash(random);
             }
             case PROCESS -> {

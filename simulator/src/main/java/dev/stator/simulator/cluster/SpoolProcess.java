@@ -1,11 +1,14 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.ClockState;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.simulator.plant.WrongArchives;
+import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
 import dev.stator.storage.archive.spool.SpoolOptions;
@@ -20,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The spool and the uploader of a node, with the steps that the server's two threads take. */
+/** The spool and the uploader of a node, with the steps that the server's threads take. */
 final class SpoolProcess {
     /** Small files, so that they end by their size too. */
     private static final int FILE_BYTES = 16 << 10;
@@ -35,6 +38,7 @@ final class SpoolProcess {
     private final Spool spool;
     private final Uploader uploader;
     private final StepProcess uploads;
+    private final ClockFile clock;
 
     /**
      * @param shards a live list, which has all shards by the {@link #start}
@@ -50,6 +54,12 @@ final class SpoolProcess {
         this.uploads = new StepProcess(process, archive);
         this.random = process.simulation().split();
         Host host = new Host();
+        this.clock =
+                new ClockFile(
+                        files.directory(),
+                        process.boot(),
+                        () -> TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis()),
+                        host::lost);
         this.spool =
                 Spool.open(
                         host,
@@ -72,6 +82,17 @@ final class SpoolProcess {
 
     void start() {
         uploads.start(this::step);
+        watchClock();
+    }
+
+    private void watchClock() {
+        long nanos = TimeUnit.MILLISECONDS.toNanos(ClockFile.STEP_MILLIS);
+        try {
+            clock.step(spool.isInUse() && process.hasLevel(FeatureLevel.DATINGS));
+        } catch (IOException e) {
+            nanos = RETRY_NANOS;
+        }
+        process.after(nanos, this::watchClock);
     }
 
     void obey(ArchiveOrders orders) {
@@ -118,6 +139,11 @@ final class SpoolProcess {
             }
 
             @Override
+            public ClockState clockAtStart() {
+                return clock.atStart();
+            }
+
+            @Override
             public long settleLagMicros() {
                 return settleLagMicros;
             }
@@ -157,7 +183,7 @@ final class SpoolProcess {
 
         @Override
         public boolean isAllowed() {
-            return process.maySpool();
+            return process.hasLevel(FeatureLevel.ARCHIVE);
         }
 
         /** A simulated full disk refuses writes of clients, and has room for the rest. */

@@ -31,5 +31,9 @@ public enum Incident {
     /** Every disk is lost, and a copy goes on. */
     DISASTER_BESIDE_COPY,
     /** All clocks are behind from a start on, often with a wrong place, and a table is created. */
-    RUN_BEHIND
+    RUN_BEHIND,
+    /**
+     * All clocks are ahead from a start on, and are right at a start after that time has passed.
+     */
+    RUN_AHEAD
 }

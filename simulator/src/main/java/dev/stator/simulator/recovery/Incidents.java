@@ -52,6 +52,9 @@ final class Incidents {
                     Duration.ofDays(40),
                     Duration.ofDays(365));
 
+    private static final List<Duration> RUN_AHEAD_ERRORS =
+            List.of(Duration.ofSeconds(8), Duration.ofMinutes(2), Duration.ofMinutes(20));
+
     private final Site site;
     private final Api api;
     private final SplittableRandom random;
@@ -87,6 +90,7 @@ final class Incidents {
             case OUTAGE -> outage();
             case CLOCK_AHEAD -> wrongClock(site.any(CLOCK_ERRORS));
             case RUN_BEHIND -> runBehind();
+            case RUN_AHEAD -> runAhead();
             case CLOCK_BEHIND -> wrongClock(site.any(CLOCK_ERRORS).negated());
             case COPY_FIRST -> copy(true).stop();
             case COPY_SECOND -> copy(false).stop();
@@ -392,6 +396,31 @@ final class Incidents {
         }
         if (error.equals(CLOCK_ERRORS.getFirst())) {
             releaseDoubtedMoments(times.getFirst() - error.plusMinutes(1).toMillis());
+        }
+    }
+
+    private void runAhead() {
+        Duration error = site.any(RUN_AHEAD_ERRORS);
+        site.stop(site.any(List.of(SimulatedNode.Crash.values())));
+        site.note("all clocks are ahead by " + error);
+        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(error.toMillis()));
+        api.pass(Duration.ofSeconds(1));
+        site.start();
+        List<Long> times = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            site.writer.burst(BURST);
+            times.add(api.nowMillis());
+            api.pass(Duration.ofSeconds(2 + 70L * random.nextInt(2)));
+        }
+        site.stop(SimulatedNode.Crash.PROCESS);
+        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(0));
+        site.note("the clocks are right");
+        api.pass(error.plusSeconds(random.nextInt(100)));
+        site.start();
+        claims.checkObjects();
+        site.awaitWindows();
+        for (Table table : site.promises.tables) {
+            times.forEach(millis -> claims.check(new Moment(table, millis)));
         }
     }
 

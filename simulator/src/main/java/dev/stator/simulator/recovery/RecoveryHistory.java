@@ -38,11 +38,10 @@ public final class RecoveryHistory {
 
     private static final List<Incident> KINDS = List.of(Incident.values());
 
-    /** The seeds of the first rounds have only these kinds, so that they keep their histories. */
-    private static final List<Incident> FIRST_KINDS =
-            KINDS.subList(0, KINDS.indexOf(Incident.RUN_BEHIND));
+    /** Lower seeds lack these kinds, so that they keep their histories. */
+    private static final long RUN_BEHIND_FROM = FIRST_SEED + 170;
 
-    private static final int FIRST_ROUNDS = 10;
+    private static final long RUN_AHEAD_FROM = FIRST_SEED + 300;
     private static final int INCIDENTS = 3;
     private static final int NODES = 3;
     private static final int TABLES = 2;
@@ -77,7 +76,14 @@ public final class RecoveryHistory {
     }
 
     private static List<Incident> kindsOf(long seed) {
-        return (seed - FIRST_SEED) / KINDS.size() < FIRST_ROUNDS ? FIRST_KINDS : KINDS;
+        return seed >= RUN_AHEAD_FROM
+                ? KINDS
+                : KINDS.subList(
+                        0,
+                        KINDS.indexOf(
+                                seed >= RUN_BEHIND_FROM
+                                        ? Incident.RUN_AHEAD
+                                        : Incident.RUN_BEHIND));
     }
 
     private static Incident firstOf(long seed) {

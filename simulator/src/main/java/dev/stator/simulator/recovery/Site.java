@@ -89,10 +89,14 @@ final class Site {
     }
 
     void stop() {
-        note("loses power");
+        stop(SimulatedNode.Crash.POWER);
+    }
+
+    void stop(SimulatedNode.Crash how) {
+        note(how == SimulatedNode.Crash.POWER ? "loses power" : "is killed");
         isUp = false;
         writer.stop();
-        cluster.nodes().forEach(node -> node.crash(SimulatedNode.Crash.POWER));
+        cluster.nodes().forEach(node -> node.crash(how));
     }
 
     void restart() {

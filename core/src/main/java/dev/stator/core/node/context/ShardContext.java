@@ -69,7 +69,8 @@ public final class ShardContext {
                         : new ClockJumps(
                                 () -> TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis()),
                                 spool::monotonicMicros,
-                                spool.settleLagMicros());
+                                spool.settleLagMicros(),
+                                spool.clockAtStart());
         this.nowNanos = nowNanos;
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());

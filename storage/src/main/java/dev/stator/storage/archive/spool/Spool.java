@@ -105,7 +105,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     /** Returns whether any table is archived. */
-    boolean isInUse() {
+    public boolean isInUse() {
         return (options.spoolsAll() || !tables().equals(SpoolState.EMPTY.tables()))
                 && host.isAllowed();
     }
