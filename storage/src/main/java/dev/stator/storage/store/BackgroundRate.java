@@ -26,7 +26,16 @@ final class BackgroundRate {
     /** Deleted ranges are no pending bytes, and are read before their room is free. */
     private static final int WHOLE_STORE_SECONDS = 3_600;
 
-    /** Each further one doubles the rate. RocksDB compacts from 4 on. */
+    /**
+     * RocksDB compacts level 0 from here on. While gets read files, each further one doubles the
+     * rate.
+     */
+    static final int NEWEST_FILES_DUE = 4;
+
+    /** A get that has read a file counts for so long. */
+    private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Each further one doubles the rate. */
     private static final int NEWEST_FILES_CALM = 8;
 
     /** Copies wait from here on, and the rate is the highest. RocksDB slows writes from 20 on. */
@@ -35,7 +44,10 @@ final class BackgroundRate {
     /** With less room on the disk, what compactions free is needed at once. */
     static final long FREE_BYTES_MIN = 1L << 30;
 
-    /** While tombstones slow scans down. The upper levels are compacted in seconds at this rate. */
+    /**
+     * While tombstones or level 0 slow reads down. The upper levels are compacted in seconds at
+     * this rate.
+     */
     static final long BYTES_PER_SECOND_HURRIED = 64L << 20;
 
     /** Long enough for the next flush to come, and for the compactions that follow it. */
@@ -63,11 +75,18 @@ final class BackgroundRate {
     private long deletes;
     private long deletesSinceNanos;
     private long hurriedUntilNanos;
+    private long readUntilNanos;
 
     BackgroundRate(long nowNanos) {
         writtenAtNanos = nowNanos;
         deletesSinceNanos = nowNanos;
         hurriedUntilNanos = nowNanos;
+        readUntilNanos = nowNanos;
+    }
+
+    /** A get has read a file, after it has asked all those of level 0. */
+    void onRead(long nowNanos) {
+        readUntilNanos = nowNanos + READ_NANOS;
     }
 
     void onDeletes(int count, long nowNanos) {
@@ -106,9 +125,11 @@ final class BackgroundRate {
                 written * TIMES_WRITTEN
                         + debt.pendingBytes() / PENDING_SECONDS
                         + debt.storedBytes() / WHOLE_STORE_SECONDS;
-        long hurried = nowNanos - hurriedUntilNanos < 0 ? BYTES_PER_SECOND_HURRIED : 0;
+        boolean slowsGets = nowNanos - readUntilNanos < 0 && debt.newestFiles() >= NEWEST_FILES_DUE;
+        long hurried = slowsGets || nowNanos - hurriedUntilNanos < 0 ? BYTES_PER_SECOND_HURRIED : 0;
         long calm = bounded(Math.max(Math.max(needed, hurried), flushBytes));
-        return bounded(calm << Math.max(0, debt.newestFiles() - NEWEST_FILES_CALM));
+        int calmFiles = slowsGets ? NEWEST_FILES_DUE : NEWEST_FILES_CALM;
+        return bounded(calm << Math.max(0, debt.newestFiles() - calmFiles));
     }
 
     private static long bounded(long bytesPerSecond) {

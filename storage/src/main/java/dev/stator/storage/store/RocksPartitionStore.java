@@ -31,6 +31,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Holder;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.PerfContext;
@@ -84,6 +85,9 @@ public final class RocksPartitionStore implements PartitionStore {
 
     /** A reader takes them before it reads: they close after the rows are there. */
     private volatile Holes holes = Holes.NONE;
+
+    /** Whether the last look into memory found no row; the next then likely finds none either. */
+    private volatile boolean wasAbsent;
 
     private RocksPartitionStore(
             Path directory,
@@ -406,12 +410,25 @@ public final class RocksPartitionStore implements PartitionStore {
         guard.enter();
         try {
             Holes lost = holes;
-            byte[] stored = db.get(items, memoryReads, key);
+            Holder<byte[]> found = new Holder<>();
+            byte[] stored;
+            if (!wasAbsent && db.keyMayExist(items, memoryReads, key, found)) {
+                stored = found.getValue();
+                // RocksDB gives an empty value where it lacks an index. A row has a checksum.
+                if (stored == null || stored.length == 0) {
+                    return ON_DISK;
+                }
+            } else {
+                // Only a get tells a failure from an absent key, but it throws for one on the disk.
+                stored = db.get(items, memoryReads, key);
+                wasAbsent = stored == null;
+            }
             gets.count(0);
             return new MemoryRead.Known(lost.checked(key, decoded(key, stored)));
         } catch (RocksDBException e) {
             Status status = e.getStatus();
             if (status != null && status.getCode() == Status.Code.Incomplete) {
+                wasAbsent = false;
                 return ON_DISK;
             }
             throw failure("reading", e);

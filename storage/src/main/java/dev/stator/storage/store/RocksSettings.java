@@ -52,7 +52,7 @@ import org.rocksdb.WriteOptions;
  *   <li>Indexes and filters are partitioned into blocks, and lie in the block cache, where they may
  *       keep most of the room against the items. So their memory is bounded, and a get reads a few
  *       blocks at most, however large the store is. Those of level 0, which every get asks, stay in
- *       the cache.
+ *       the cache, and so does each file's list of its blocks of index and filter.
  *   <li>A file in which many tombstones lie close together is compacted at once, level by level,
  *       until they are gone: a scan has to pass each of them.
  *   <li>Level 0 is not compressed. Its files are soon written again; and RocksDB would otherwise
@@ -131,6 +131,7 @@ final class RocksSettings implements AutoCloseable {
                         .setTableFormatConfig(table)
                         .setWriteBufferSize(options.memtableBytes())
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
+                        .setLevel0FileNumCompactionTrigger(BackgroundRate.NEWEST_FILES_DUE)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_PART)
                         .setCompressionOptions(own(new CompressionOptions()).setLevel(LZ4_LEVEL))
@@ -209,7 +210,7 @@ final class RocksSettings implements AutoCloseable {
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
-                .setPinTopLevelIndexAndFilter(false)
+                .setPinTopLevelIndexAndFilter(true)
                 .setBlockCache(own(cache(options.blockCacheBytes())))
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)

@@ -31,6 +31,7 @@ final class RocksThrottle {
 
     private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
     private volatile long lookAtNanos = System.nanoTime();
+    private volatile boolean hasRead;
     private int flushes;
     private boolean ended;
 
@@ -67,6 +68,7 @@ final class RocksThrottle {
 
     /** A get has read from a file. */
     void onRead() throws RocksDBException {
+        hasRead = true;
         if (System.nanoTime() - lookAtNanos >= 0) {
             synchronized (this) {
                 look();
@@ -145,6 +147,10 @@ final class RocksThrottle {
 
     private void look() throws RocksDBException {
         lookAtNanos = System.nanoTime() + LOOK_EVERY_NANOS;
+        if (hasRead) {
+            hasRead = false;
+            rate.onRead(System.nanoTime());
+        }
         debt =
                 new BackgroundRate.Debt(
                         // Both wait for the same threads.

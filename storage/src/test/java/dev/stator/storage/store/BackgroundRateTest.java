@@ -46,6 +46,17 @@ class BackgroundRateTest {
     }
 
     @Test
+    void getsThatReadFilesHurryALevelZeroThatIsDue() {
+        rate.onRead(nowNanos);
+
+        assertThat(with(new Debt(3, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(LITTLE)).isEqualTo(64 * MIB);
+        assertThat(with(new Debt(6, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(256 * MIB);
+        nowNanos += 5 * SECOND_NANOS;
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
     void oneBurstOfWritesRaisesItLittle() {
         rate.onWrite(4 * MIB, nowNanos);
 

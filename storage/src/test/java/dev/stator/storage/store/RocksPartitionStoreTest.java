@@ -15,8 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -271,6 +275,40 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
                             PartitionStore.MemoryRead.Known.class,
                             known -> assertThat(known.value()).isEqualTo(key("1")));
         }
+    }
+
+    @Test
+    void memoryNeverTellsARowThatANewerFileHasReplaced() throws IOException {
+        RocksStoreOptions tinyCache = new RocksStoreOptions(32 << 10, SMALL.memtableBytes());
+        SplittableRandom random = new SplittableRandom(1);
+        Map<Integer, byte[]> rows = new HashMap<>();
+        Set<String> answers = new TreeSet<>();
+        try (PartitionStore tiny =
+                RocksPartitionStore.create(path().resolveSibling("tiny"), tinyCache)) {
+            for (int lsn = 1; lsn <= 20_000; lsn++) {
+                int written = random.nextInt(5_000);
+                byte[] value = lsn % 5 == 0 ? null : key(("v" + lsn).repeat(lsn % 20));
+                rows.put(written, value);
+                StoreWrite write =
+                        value == null
+                                ? new StoreWrite.Delete(key("k" + written))
+                                : new StoreWrite.Put(key("k" + written), value);
+                tiny.write(List.of(new StoreBatch(1, lsn, List.of(write), List.of())));
+                if (lsn % 3_000 == 0) {
+                    tiny.flush();
+                }
+                int read = random.nextInt(5_000);
+                if (tiny.getFromMemory(key("k" + read))
+                        instanceof PartitionStore.MemoryRead.Known(var known)) {
+                    assertThat(known).as("k%d at %d", read, lsn).isEqualTo(rows.get(read));
+                    answers.add(known == null ? "absent" : "row");
+                } else {
+                    assertThat(tiny.get(key("k" + read))).isEqualTo(rows.get(read));
+                    answers.add("on disk");
+                }
+            }
+        }
+        assertThat(answers).containsExactly("absent", "on disk", "row");
     }
 
     @Test
