@@ -126,6 +126,8 @@ public final class ClockJumps {
                 aheadMicros > TOLERANCE_MICROS && Math.abs(jumpMicros + micros) <= TOLERANCE_MICROS;
         boolean staysBack = lastedMicros < TOLD_MICROS && jumpMicros + micros < -TOLERANCE_MICROS;
         Doubt earlier = staysBack ? corrected : Doubt.NONE;
+        // An earlier run has ended soon after the last reading that it has stored.
+        long stampedMicros = leftMicros - Math.max(0, downMicros - TOLD_MICROS);
         // Marks show a longer jump by themselves, unless its timestamps have passed meanwhile.
         long unseenMicrosMax = Math.max(Dating.CORRECTION_MICROS_MAX, downMicros + TOLD_MICROS);
         corrected = Doubt.NONE;
@@ -140,7 +142,7 @@ public final class ClockJumps {
                             leftMicros,
                             false);
         }
-        corrected = corrected.and(earlier);
+        corrected = corrected.below(stampedMicros).and(earlier);
         aheadMicros = (returns || lastedMicros < MEMORY_MICROS ? aheadMicros : 0) + micros;
         jumpMicros = micros;
         landedMicros = lastMicros;

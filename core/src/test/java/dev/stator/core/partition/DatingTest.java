@@ -180,7 +180,9 @@ class DatingTest {
         pass(5 * 60 * SECOND, -micros);
         leader.lead();
         assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(new Doubt(START + 2 * HOUR - micros, START + 8 * HOUR, false));
+                .isEqualTo(
+                        new Doubt(
+                                START + 2 * HOUR - micros, START + 3 * HOUR + 120 * SECOND, false));
     }
 
     @Test

@@ -415,7 +415,9 @@ final class Incidents {
         site.stop(SimulatedNode.Crash.PROCESS);
         site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(0));
         site.note("the clocks are right");
-        api.pass(error.plusSeconds(random.nextInt(100)));
+        long reachedMillis = api.nowMillis() + error.plusMinutes(2).toMillis();
+        api.pass(error.plusSeconds(random.nextInt(300)));
+        site.promises.aheadMillis.put(api.nowMillis(), reachedMillis);
         site.start();
         claims.checkObjects();
         site.awaitWindows();
