@@ -75,6 +75,8 @@ final class Program {
         if (runsHere) {
             command.add("-XX:AOTCache=" + program.resolve("lib/server.aot"));
             command.addAll(List.of("-Xlog:aot=off", "-Xlog:cds=off"));
+            // The cache's profiles of methods are those of a node of a cluster.
+            command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
         }
         command.addAll(List.of((TUNING + " " + JVM_FLAGS).split(" ")));
         if (hasLargePages()) {

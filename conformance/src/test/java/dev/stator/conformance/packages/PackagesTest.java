@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -107,6 +108,18 @@ class PackagesTest {
                 .contains("alpha.crt");
         assertThat(Program.run(home, asNobody(stator, "bench", "--help"), Map.of()))
                 .contains("--endpoint");
+    }
+
+    @Test
+    void theStartUpCacheHasProfilesOfANodeOfACluster() throws Exception {
+        String listsThem = "-XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+AOTPrintTrainingInfo";
+        String counts = "\"$0\" node --version | grep -c '^  C dev/stator/server/rpc/'";
+        String compilations =
+                Program.run(
+                        home,
+                        List.of("sh", "-c", counts, packages.resolve("linux-x64/bin/stator") + ""),
+                        Map.of("STATOR_JAVA_OPTS", listsThem, "PATH", "/usr/bin:/bin"));
+        assertThat(Integer.parseInt(compilations.strip())).isPositive();
     }
 
     @ParameterizedTest
@@ -288,7 +301,9 @@ class PackagesTest {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(ROOT.resolve("bin").resolve(name) + ""));
         command.addAll(List.of(arguments));
-        Program.run(ROOT, command, System.getenv());
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.put("TRAINING_REQUESTS", "1");
+        Program.run(ROOT, command, environment);
     }
 
     private static String run(String... command) throws IOException, InterruptedException {

@@ -66,9 +66,13 @@ final class StatorCommand {
                 new CommandLine(spec)
                         .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                         .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
+                        // A reference to the constructor of this old class would crash JDK 25.0.3
+                        // when it makes the start-up cache.
                         .registerConverter(
                                 Path.class,
-                                text -> TypedText.path(text, TypeConversionException::new))
+                                text ->
+                                        TypedText.path(
+                                                text, why -> new TypeConversionException(why)))
                         .setUsageHelpWidth(USAGE_WIDTH)
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)

@@ -18,12 +18,16 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * {@code stator train-start-up}: runs {@code stator start} for a throw-away cluster, has it answer
  * a few requests, and ends. The launcher runs it once after a build, while the virtual machine
  * records which classes a start and a first request load, so that later starts find them linked
  * (JEP 483, JEP 514).
+ *
+ * <p>With {@code --then-node FILE NAME} it goes on as that node of that cluster. bin/train puts
+ * that node under load, and so records the profiles of its methods too (JEP 515).
  */
 final class TrainingCommand implements Callable<Integer> {
     private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
@@ -103,6 +107,9 @@ final class TrainingCommand implements Callable<Integer> {
     private final ServerLauncher launcher;
     private final Console console;
 
+    private final OptionSpec thenNode =
+            OptionSpec.builder("--then-node").type(String[].class).arity("2").build();
+
     private record Request(String operation, String body) {}
 
     TrainingCommand(ServerLauncher launcher, Console console) {
@@ -112,12 +119,22 @@ final class TrainingCommand implements Callable<Integer> {
 
     CommandSpec spec() {
         CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("train-start-up");
+        spec.addOption(thenNode);
         spec.usageMessage().hidden(true);
         return spec;
     }
 
     @Override
     public Integer call() throws IOException {
+        int code = trainStart();
+        String[] flags = thenNode.getValue();
+        return code != 0 || flags == null
+                ? code
+                : new StatorCommand(launcher, console)
+                        .execute("node", "--config", flags[0], "--name", flags[1]);
+    }
+
+    private int trainStart() throws IOException {
         Path directory = Files.createTempDirectory("stator-training");
         try {
             return new StatorCommand(new Trainer(), console)
