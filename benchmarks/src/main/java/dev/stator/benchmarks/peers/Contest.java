@@ -30,7 +30,7 @@ final class Contest {
     private static final Duration SETTLE_WINDOW = Duration.ofMillis(500);
 
     /** The share of one processor below which the servers of a system count as idle. */
-    private static final double IDLE_SHARE = 0.15;
+    private static final double IDLE_SHARE = 0.2;
 
     /** Background work after a load is waited for this many times as long as after a turn. */
     private static final int LOAD_SETTLE_FACTOR = 4;
