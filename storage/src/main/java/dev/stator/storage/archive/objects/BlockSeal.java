@@ -2,7 +2,6 @@ package dev.stator.storage.archive.objects;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,16 +79,19 @@ public final class BlockSeal {
     }
 
     public byte[] seal(String name, long place, byte[] plain, int offset, int length) {
-        byte[] packed = new byte[(int) Zstd.compressBound(length)];
-        int packedLength =
-                (int)
-                        Zstd.compressByteArray(
-                                packed, 0, packed.length, plain, offset, length, zstdLevel);
-        boolean compressed = packedLength > 0 && packedLength < length;
-        ByteBuffer payload =
-                compressed
-                        ? ByteBuffer.wrap(packed, 0, packedLength)
-                        : ByteBuffer.wrap(plain, offset, length);
+        try (Compressor compressor = Compressor.borrow()) {
+            ByteBuffer packed = compressor.compress(plain, offset, length, zstdLevel);
+            return frame(
+                    name,
+                    place,
+                    packed.remaining() < length ? packed : ByteBuffer.wrap(plain, offset, length),
+                    length);
+        }
+    }
+
+    /** The payload is compressed if it is shorter than the content's length. */
+    private byte[] frame(String name, long place, ByteBuffer payload, int length) {
+        boolean compressed = payload.remaining() < length;
         int flags = (compressed ? COMPRESSED : 0) | (encrypts() ? ENCRYPTED : 0);
         int overhead = OVERHEAD_BYTES_MAX - (encrypts() ? 0 : ENCRYPTION_BYTES);
         ByteBuffer block = ByteBuffer.allocate(payload.remaining() + overhead);
@@ -164,11 +166,9 @@ public final class BlockSeal {
     }
 
     private static boolean decompress(ByteBuffer from, byte[] to) {
-        int offset = from.arrayOffset() + from.position();
-        try {
-            return to.length
-                    == Zstd.decompressByteArray(
-                            to, 0, to.length, from.array(), offset, from.remaining());
+
+        try (Compressor compressor = Compressor.borrow()) {
+            return to.length == compressor.decompress(from, to);
         } catch (ZstdException _) {
             return false;
         }
