@@ -42,6 +42,22 @@ class ArchivedHistoryTest {
         assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
     }
 
+    /** The search passes over histories in which partitions split or leaders hand over. */
+    @Test
+    void withoutFaultsEachEntryIsUploadedOnce() {
+        RunOptions options = SHORT.withFaultSeconds(10).withFaults(List.of());
+        long repeated = -1;
+        for (long seed = 2_000_004; repeated != 0 && seed < 2_000_004 + SEEDS_MAX; seed++) {
+            Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
+            long entries = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED);
+            repeated = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED_AGAIN);
+
+            assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
+            assertThat(repeated).as("seed %d, of %d entries", seed, entries).isLessThan(entries);
+        }
+        assertThat(repeated).isZero();
+    }
+
     /**
      * Each search begins with a seed that shows the mistake, and goes on where histories change.
      */

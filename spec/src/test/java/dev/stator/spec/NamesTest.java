@@ -45,6 +45,7 @@ class NamesTest {
                     "dev.stator.core.autoadmin.tables.",
                     "dev.stator.core.wire.",
                     "dev.stator.storage.archive.fold.",
+                    "dev.stator.storage.archive.spool.",
                     "dev.stator.storage.archive.manifest.");
     private static final List<String> MODULES =
             List.of(
@@ -58,7 +59,8 @@ class NamesTest {
                     "Transactions",
                     "Metadata",
                     "Parts",
-                    "Archiving");
+                    "Archiving",
+                    "Spooling");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");

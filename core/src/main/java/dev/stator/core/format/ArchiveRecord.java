@@ -112,6 +112,15 @@ public sealed interface ArchiveRecord {
             implements ArchiveRecord {}
 
     /**
+     * Stands for a replica's copies of consecutive entries, which it has not uploaded because the
+     * archive has them. The archivist compares it with what it has folded.
+     *
+     * @param lsn of the last entry
+     */
+    record Digest(GroupId group, TableId table, long lsn, int entries, long digest)
+            implements ArchiveRecord {}
+
+    /**
      * The state of an item from a timestamp on.
      *
      * @param item the bytes of a {@link StoredItem}, or null for a delete

@@ -8,24 +8,28 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.table.TableId;
 import java.util.List;
+import java.util.Optional;
 
 /** Encodes the orders for spools and their reports. */
 final class ArchiveCodec {
     private static final int ORDER_SPOOL = 1;
     private static final int SPOOL_REPORTED = 2;
+    private static final int ORDER_SPOOL_FOLDED = 3;
+    private static final int SPOOL_REPORTED_HELD = 4;
 
     private ArchiveCodec() {}
 
     static void write(BinaryWriter writer, Message.AboutSpool message) {
         switch (message) {
             case OrderSpool(long term, long callId, var orders) -> {
-                writer.writeByte(ORDER_SPOOL);
+                writer.writeByte(orders.folded().isEmpty() ? ORDER_SPOOL : ORDER_SPOOL_FOLDED);
                 writer.writeVarint(term);
                 writer.writeVarint(callId);
                 write(writer, orders);
             }
             case SpoolReported(long callId, var report) -> {
-                writer.writeByte(SPOOL_REPORTED);
+                writer.writeByte(
+                        report.heldGroups().isEmpty() ? SPOOL_REPORTED : SPOOL_REPORTED_HELD);
                 writer.writeVarint(callId);
                 write(writer, report);
             }
@@ -35,9 +39,14 @@ final class ArchiveCodec {
     static Message.AboutSpool read(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case ORDER_SPOOL ->
-                    new OrderSpool(reader.readVarint(), reader.readVarint(), readOrders(reader));
-            case SPOOL_REPORTED -> new SpoolReported(reader.readVarint(), readReport(reader));
+            case ORDER_SPOOL, ORDER_SPOOL_FOLDED ->
+                    new OrderSpool(
+                            reader.readVarint(),
+                            reader.readVarint(),
+                            readOrders(reader, kind == ORDER_SPOOL_FOLDED));
+            case SPOOL_REPORTED, SPOOL_REPORTED_HELD ->
+                    new SpoolReported(
+                            reader.readVarint(), readReport(reader, kind == SPOOL_REPORTED_HELD));
             default -> throw Fields.unknown("kind of archive message", kind);
         };
     }
@@ -54,9 +63,25 @@ final class ArchiveCodec {
                     out.writeVarint(base.number());
                 });
         writer.writeVarint(orders.demand());
+        orders.folded()
+                .ifPresent(folded ->
+                        Fields.writeList(writer, folded.groups(), ArchiveCodec::writeReached));
     }
 
-    private static ArchiveOrders readOrders(BinaryReader reader) {
+    private static void writeReached(BinaryWriter writer, ArchiveOrders.Reached reached) {
+        Fields.writeGroup(writer, reached.group());
+        writer.writeVarint(reached.lsn());
+    }
+
+    private static ArchiveOrders.Folded readFolded(BinaryReader reader) {
+        return new ArchiveOrders.Folded(
+                Fields.readList(
+                        reader,
+                        2,
+                        in -> new ArchiveOrders.Reached(Fields.readGroup(in), in.readVarint())));
+    }
+
+    private static ArchiveOrders readOrders(BinaryReader reader, boolean hasFolded) {
         return new ArchiveOrders(
                 reader.readVarint(),
                 reader.readBoolean(),
@@ -65,7 +90,8 @@ final class ArchiveCodec {
                         reader,
                         2,
                         in -> new ArchiveOrders.Base(Fields.readGroup(in), in.readVarint())),
-                reader.readVarint());
+                reader.readVarint(),
+                hasFolded ? Optional.of(readFolded(reader)) : Optional.empty());
     }
 
     private static void write(BinaryWriter writer, ArchiveReport report) {
@@ -81,9 +107,12 @@ final class ArchiveCodec {
                     Fields.writeGroup(out, contradiction.group());
                     out.writeVarint(contradiction.lsn());
                 });
+        if (!report.heldGroups().isEmpty()) {
+            Fields.writeList(writer, report.heldGroups(), Fields::writeGroup);
+        }
     }
 
-    private static ArchiveReport readReport(BinaryReader reader) {
+    private static ArchiveReport readReport(BinaryReader reader, boolean hasHeld) {
         return new ArchiveReport(
                 readUploads(reader),
                 reader.readVarint(),
@@ -94,7 +123,8 @@ final class ArchiveCodec {
                         Fields.readList(
                                 reader,
                                 2,
-                                in -> new Contradiction(Fields.readGroup(in), in.readVarint()))));
+                                in -> new Contradiction(Fields.readGroup(in), in.readVarint()))),
+                hasHeld ? Fields.readList(reader, 1, Fields::readGroup) : List.of());
     }
 
     static void writeUploads(BinaryWriter writer, List<Uploaded> runs) {

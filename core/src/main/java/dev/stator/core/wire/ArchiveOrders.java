@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What auto-admin wants of one storage node's spool. It repeats the orders about once a second, and
@@ -14,9 +15,16 @@ import java.util.List;
  * @param bases the bases that this node is to take; one that is no longer named may be given up
  * @param demand each change to a value other than zero asks the node's leaders for marks, and the
  *     node for an upload, at once
+ * @param folded empty if the node is to upload every entry. Otherwise it may hold back those of
+ *     groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}
  */
 public record ArchiveOrders(
-        long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
+        long epoch,
+        boolean spoolsAll,
+        List<TableId> tables,
+        List<Base> bases,
+        long demand,
+        Optional<Folded> folded) {
     /** How many bases one node is asked for at a time. */
     public static final int BASES_MAX = 64;
 
@@ -26,6 +34,21 @@ public record ArchiveOrders(
         tables = List.copyOf(tables);
         bases = List.copyOf(bases);
     }
+
+    public ArchiveOrders(
+            long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
+        this(epoch, spoolsAll, tables, bases, demand, Optional.empty());
+    }
+
+    /** How far a published manifest of the epoch has the logs of some groups. */
+    public record Folded(List<Reached> groups) {
+        public Folded {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** The archivist has no use for any further copy of an entry up to this LSN. */
+    public record Reached(GroupId group, long lsn) {}
 
     /**
      * Asks for a base of the node's replica.

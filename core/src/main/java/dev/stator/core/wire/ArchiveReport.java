@@ -13,13 +13,15 @@ import java.util.List;
  *     uploads, or zero
  * @param basesUnderWay the groups whose ordered base is not uploaded to its end yet
  * @param doubts what the node's scrub asks of the archive
+ * @param heldGroups the groups of which the node holds entries back
  */
 public record ArchiveReport(
         List<Uploaded> uploads,
         long demandServed,
         List<GroupId> basesUnderWay,
         Spool spool,
-        Doubts doubts) {
+        Doubts doubts,
+        List<GroupId> heldGroups) {
     /** How many runs a report names at most. */
     public static final int RUNS_MAX = 64;
 
@@ -29,10 +31,20 @@ public record ArchiveReport(
     public ArchiveReport {
         uploads = List.copyOf(uploads);
         basesUnderWay = List.copyOf(basesUnderWay);
+        heldGroups = List.copyOf(heldGroups);
+    }
+
+    public ArchiveReport(
+            List<Uploaded> uploads,
+            long demandServed,
+            List<GroupId> basesUnderWay,
+            Spool spool,
+            Doubts doubts) {
+        this(uploads, demandServed, basesUnderWay, spool, doubts, List.of());
     }
 
     public ArchiveReport with(Doubts others) {
-        return new ArchiveReport(uploads, demandServed, basesUnderWay, spool, others);
+        return new ArchiveReport(uploads, demandServed, basesUnderWay, spool, others, heldGroups);
     }
 
     /**

@@ -2,12 +2,13 @@ package dev.stator.core.wire;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * What backups need to know of a published manifest. It stays on the archivist's node.
+ * What backups and spools need to know of a published manifest. It stays on the archivist's node.
  *
  * @param wholePins the pins at which the manifest gives all keys of their tables
  * @param reaches by table
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param retentionMicros the time by which things expire, unless the wall clock is below it. No
  *     jump of the wall clock advances it
  * @param clockGaps the moments that are refused because of wrong clocks
+ * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries
  */
 public record ArchivedMoments(
         Set<Pin> wholePins,
@@ -27,10 +29,12 @@ public record ArchivedMoments(
         List<Loss> losses,
         Map<Pin, String> lostPins,
         long retentionMicros,
-        Map<TableId, List<ArchiveStatus.Gap>> clockGaps) {
+        Map<TableId, List<ArchiveStatus.Gap>> clockGaps,
+        Map<GroupId, Long> reachedLsns) {
     public static final ArchivedMoments NONE =
             new ArchivedMoments(
-                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of());
+                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of(),
+                    Map.of());
 
     /** The cause of the clock gaps. */
     public static final String WRONG_CLOCK =

@@ -149,6 +149,9 @@ public final class FeatureLevel {
     /** The writes of a batch that share a partition share a call. */
     public static final int WRITE_BATCHES = 10;
 
+    /** Followers hold their copies of entries back from the archive, and upload digests. */
+    public static final int HELD_COPIES = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

@@ -66,7 +66,14 @@ final class MessageLevels {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     SPLITS;
-            case Message.OrderSpool _, Message.SpoolReported _ -> FeatureLevel.ARCHIVE;
+            case Message.OrderSpool order ->
+                    order.orders().folded().isEmpty()
+                            ? FeatureLevel.ARCHIVE
+                            : FeatureLevel.HELD_COPIES;
+            case Message.SpoolReported told ->
+                    told.report().heldGroups().isEmpty()
+                            ? FeatureLevel.ARCHIVE
+                            : FeatureLevel.HELD_COPIES;
             case ThrottlingMessage.PushThrottling _, ThrottlingMessage.PeaksSeen _ ->
                     FeatureLevel.THROTTLING;
             case TokenMessage.AskTokens _, TokenMessage.GrantTokens _ -> FeatureLevel.THROTTLING;

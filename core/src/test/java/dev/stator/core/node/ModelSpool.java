@@ -45,13 +45,13 @@ final class ModelSpool implements SpoolIntake {
     }
 
     @Override
-    public void give(GroupId group, long tableId, LogEntry entry) {
+    public void give(GroupId group, long tableId, LogEntry entry, boolean leads) {
         unflushed.add(() -> entries.put(entry.lsn(), entry));
     }
 
     @Override
     public void giveAgain(GroupId group, TableId table, List<LogEntry> again) {
-        again.forEach(entry -> give(group, table.value(), entry));
+        again.forEach(entry -> give(group, table.value(), entry, false));
     }
 
     @Override

@@ -108,8 +108,8 @@ final class Described {
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("blind") && Objects.equals(value, false))
                 || (name.equals("insights") && Map.of().equals(value))
-                || (name.equals("indexUnits") && List.of().equals(value))
-                || (List.of("usage", "tableKeyId").contains(name)
+                || (List.of("indexUnits", "heldGroups").contains(name) && List.of().equals(value))
+                || (List.of("usage", "tableKeyId", "folded").contains(name)
                         && Optional.empty().equals(value));
     }
 

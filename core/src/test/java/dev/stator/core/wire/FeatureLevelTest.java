@@ -52,6 +52,9 @@ class FeatureLevelTest {
         if (Stream.of("blind=", "WriteBatch(", "BatchAnswered(").anyMatch(text::contains)) {
             return FeatureLevel.BLIND_WRITES;
         }
+        if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {
+            return FeatureLevel.HELD_COPIES;
+        }
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
         }

@@ -72,9 +72,10 @@ final class ReleasedMessages {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     8;
+            case Message.OrderSpool order -> order.orders().folded().isEmpty() ? 9 : UNRELEASED;
+            case Message.SpoolReported told ->
+                    told.report().heldGroups().isEmpty() ? 9 : UNRELEASED;
             case Message.Scrub _,
-                    Message.OrderSpool _,
-                    Message.SpoolReported _,
                     Message.DiskFull _,
                     ThrottlingMessage.PushThrottling _,
                     ThrottlingMessage.PeaksSeen _,

@@ -1,12 +1,20 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.log.LogObjectReader;
+import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MissingPlaceException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore.Listed;
+import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -38,6 +46,7 @@ public final class SimulatedObjectStore {
     private final Map<String, SimulatedPlace> places = new TreeMap<>();
     private final NavigableMap<String, byte[]> bucket = new TreeMap<>();
     private Conditions conditions = Conditions.CALM;
+    private final Set<Uploaded> uploaded = new HashSet<>();
     private long calls;
 
     public SimulatedObjectStore(Simulation simulation) {
@@ -112,10 +121,38 @@ public final class SimulatedObjectStore {
             }
         }
 
+        void uploads(String name, byte[] bytes) {
+            LogObjectName.parse(name).ifPresent(log -> count(log, bytes));
+        }
+
         ObjectStore at(String place) {
             return new Access(this, place(place));
         }
     }
+
+    /** Counts the entries with changes in a log object. */
+    private void count(LogObjectName name, byte[] bytes) {
+        try {
+            LogObjectReader reader = new LogObjectReader(name, bytes, BlockSeal.PLAIN);
+            for (ArchiveRecord next = reader.next(); next != null; next = reader.next()) {
+                if (next instanceof ArchiveRecord.Digest) {
+                    simulation.happened(RareEvent.DIGEST_UPLOADED);
+                } else if (next instanceof ArchiveRecord.Entry entry
+                        && !entry.versions().isEmpty()) {
+                    boolean isFirst =
+                            uploaded.add(new Uploaded(name.cluster(), entry.group(), entry.lsn()));
+                    simulation.happened(
+                            isFirst ? RareEvent.ENTRY_UPLOADED : RareEvent.ENTRY_UPLOADED_AGAIN);
+                }
+            }
+        } catch (WrongKeyException _) {
+            // Encrypted archives are not counted.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private record Uploaded(String cluster, GroupId group, long lsn) {}
 
     private record Access(Client client, SimulatedPlace place) implements ObjectStore {
         private void call(Runnable effect) throws IOException {
@@ -129,6 +166,7 @@ public final class SimulatedObjectStore {
         @Override
         public boolean create(String name, byte[] bytes) throws IOException {
             call(() -> place.create(name, bytes));
+            client.uploads(name, bytes);
             return place.create(name, bytes);
         }
 

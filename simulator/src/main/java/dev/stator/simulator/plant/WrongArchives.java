@@ -59,7 +59,8 @@ public final class WrongArchives {
                         hidesBackups ? right.losses() : List.of(),
                         hidesBackups ? Map.of() : right.lostPins(),
                         right.retentionMicros(),
-                        right.clockGaps());
+                        right.clockGaps(),
+                        right.reachedLsns());
         return new ArchiveStatus(
                 status.epoch(),
                 status.token(),
@@ -122,8 +123,8 @@ public final class WrongArchives {
         }
 
         @Override
-        public void give(GroupId group, long tableId, LogEntry entry) {
-            spool.give(group, tableId, entry);
+        public void give(GroupId group, long tableId, LogEntry entry, boolean leads) {
+            spool.give(group, tableId, entry, leads);
         }
 
         @Override

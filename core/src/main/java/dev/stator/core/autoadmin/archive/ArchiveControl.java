@@ -14,12 +14,15 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -221,8 +224,31 @@ final class ArchiveControl {
                                 confirmedEpoch,
                                 port.archivesAll(),
                                 tables.ids(),
-                                bases.of(node),
-                                demands.demand()));
+                                bases.of(node.node()),
+                                demands.demand(),
+                                foldedFor(node)));
+    }
+
+    /** A node that leaves takes its disk along, so it holds nothing back. */
+    private Optional<ArchiveOrders.Folded> foldedFor(ClusterNode node) {
+        if (context.records().level() < FeatureLevel.HELD_COPIES
+                || tables.isEmpty()
+                || node.leaves()) {
+            return Optional.empty();
+        }
+        Map<GroupId, Long> reached =
+                confirmed().map(status -> status.moments().reachedLsns()).orElse(Map.of());
+        List<ArchiveOrders.Reached> groups = new ArrayList<>();
+        for (GroupId group :
+                poll.answerOf(node.node())
+                        .map(told -> told.report().heldGroups())
+                        .orElse(List.of())) {
+            Long lsn = reached.get(group);
+            if (lsn != null || tables.isNeverArchived(group)) {
+                groups.add(new ArchiveOrders.Reached(group, lsn != null ? lsn : Long.MAX_VALUE));
+            }
+        }
+        return Optional.of(new ArchiveOrders.Folded(groups));
     }
 
     void reported(NodeId node, SpoolReported told) {
@@ -286,6 +312,7 @@ final class ArchiveControl {
         return reportOf(node)
                 .filter(report ->
                         report.spool().bytes() > 0
+                                || !report.heldGroups().isEmpty()
                                 || (status.isPresent()
                                         && !status.get()
                                                 .manifest()

@@ -156,6 +156,20 @@ final class ArchivedTables {
         return table.equals(TableId.NONE) ? !isEmpty() : byId.containsKey(table);
     }
 
+    /** Returns whether a group is known to belong to a global index or to the canaries' table. */
+    boolean isNeverArchived(GroupId group) {
+        return records.tableOf(group)
+                .flatMap(records::find)
+                .map(TableRecord::table)
+                .filter(table ->
+                        (CanaryAccount.owns(table) && !contains(table.id()))
+                                || table.schema().globalIndexes().stream()
+                                        .flatMap(index -> index.placement().partitions().stream())
+                                        .anyMatch(
+                                                partition -> partition.groupId() == group.value()))
+                .isPresent();
+    }
+
     /** Returns the archived tables in order, the system group's first. */
     List<Table> all() {
         if (all == null) {

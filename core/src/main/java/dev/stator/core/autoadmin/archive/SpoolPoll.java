@@ -61,7 +61,7 @@ final class SpoolPoll {
     void ask(
             boolean hurries,
             Optional<ArchiveStatus> status,
-            Function<NodeId, ArchiveOrders> orders) {
+            Function<ClusterNode, ArchiveOrders> orders) {
         long nowNanos = context.nowNanos();
         rounds.values().removeIf(round -> nowNanos - round.askedNanos() >= ANSWER_NANOS_MAX);
         if (!rounds.isEmpty()
@@ -73,8 +73,7 @@ final class SpoolPoll {
         rounds.put(callId, new Round(nowNanos, status));
         for (ClusterNode node : storageNodes()) {
             context.send(
-                    Address.admin(node.node()),
-                    new OrderSpool(term, callId, orders.apply(node.node())));
+                    Address.admin(node.node()), new OrderSpool(term, callId, orders.apply(node)));
         }
     }
 

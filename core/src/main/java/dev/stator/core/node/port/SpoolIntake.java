@@ -15,8 +15,12 @@ public interface SpoolIntake {
     /** Returns whether the table is archived. */
     boolean spools(long tableId);
 
-    /** Takes an entry that a replica has applied. */
-    void give(GroupId group, long tableId, LogEntry entry);
+    /**
+     * Takes an entry that a replica has applied.
+     *
+     * @param leads whether the replica leads. Otherwise its copy is uploaded only if that is needed
+     */
+    void give(GroupId group, long tableId, LogEntry entry, boolean leads);
 
     /** Takes entries that a crash may have taken from the spool. The log holds them in memory. */
     void giveAgain(GroupId group, TableId table, List<LogEntry> entries);

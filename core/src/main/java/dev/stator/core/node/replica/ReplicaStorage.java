@@ -262,7 +262,7 @@ public final class ReplicaStorage implements PartitionHost {
         freshness.committed(entry.lsn(), entry.ballot());
         SpoolPort spool = spool();
         if (spool != null) { // First, so that the flush which has the batch has the entry too.
-            spool.intake().give(id(), descriptor.tableId(), entry);
+            spool.intake().give(id(), descriptor.tableId(), entry, replica.leads());
         }
         shard.port().applyToStore(batch);
         hasLogged |= batch.logged().isPresent();

@@ -118,6 +118,22 @@ class ArchiveAdminTest {
     }
 
     @Test
+    void aNodeIsToldHowFarTheManifestHasTheGroupsThatItHolds() {
+        world.offeredLevel = FeatureLevel.HELD_COPIES - 1;
+        begin();
+        GroupId unfolded = new GroupId(create(wanted("new")).partitions().getFirst().groupId());
+        store.reachedLsns = Map.of(GroupId.SYSTEM, 7L, new GroupId(999), 8L);
+        assertThat(port(NODE_B).orders.folded()).isEmpty();
+
+        world.offeredLevel = FeatureLevel.HELD_COPIES;
+        port(NODE_B).heldGroups = List.of(GroupId.SYSTEM, unfolded, new GroupId(998));
+        world.run(5_000);
+
+        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
+                .containsExactly(new ArchiveOrders.Reached(GroupId.SYSTEM, 7));
+    }
+
+    @Test
     void withoutTheSettingOnlyTablesWithRecoveryAreArchived() {
         store.archivesAll = false;
         begin();

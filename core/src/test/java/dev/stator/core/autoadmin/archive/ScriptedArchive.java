@@ -38,6 +38,7 @@ final class ScriptedArchive implements ArchivePort {
         String place = "scripted";
         long checkServed;
         long retentionMillis;
+        Map<GroupId, Long> reachedLsns = Map.of();
     }
 
     private final Store store;
@@ -46,6 +47,7 @@ final class ScriptedArchive implements ArchivePort {
     ArchiveOrders orders = ArchiveOrders.NONE;
     List<Uploaded> uploads = List.of();
     List<GroupId> basesUnderWay = List.of();
+    List<GroupId> heldGroups = List.of();
     ArchiveReport.Spool spool = ArchiveReport.Spool.EMPTY;
     ArchiveReport.Doubts doubts = ArchiveReport.Doubts.NONE;
 
@@ -70,7 +72,8 @@ final class ScriptedArchive implements ArchivePort {
 
     @Override
     public ArchiveReport report() {
-        return new ArchiveReport(uploads, orders.demand(), basesUnderWay, spool, doubts);
+        return new ArchiveReport(
+                uploads, orders.demand(), basesUnderWay, spool, doubts, heldGroups);
     }
 
     @Override
@@ -118,6 +121,7 @@ final class ScriptedArchive implements ArchivePort {
                         List.of(),
                         Map.of(),
                         store.retentionMillis * 1000,
-                        Map.of()));
+                        Map.of(),
+                        store.reachedLsns));
     }
 }

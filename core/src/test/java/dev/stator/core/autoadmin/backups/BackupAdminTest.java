@@ -77,6 +77,7 @@ class BackupAdminTest {
                                     lostMoments,
                                     lostPins,
                                     retentionMicros,
+                                    Map.of(),
                                     Map.of());
             nodes.put(id, node);
             host.archive = Optional.of(node);

@@ -571,7 +571,8 @@ class RestoreJobTest {
                                 List.of(),
                                 Map.of(),
                                 0,
-                                Map.of(TableId.NONE, gaps));
+                                Map.of(TableId.NONE, gaps),
+                                Map.of());
 
         world.ask(new AdminRequest.RestoreArchivedTable(ACCOUNT, SOURCE, TARGET, enabledMillis));
 

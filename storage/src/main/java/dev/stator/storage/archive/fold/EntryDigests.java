@@ -1,17 +1,17 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
-import dev.stator.core.format.ArchiveRecord.Version;
-import dev.stator.model.Bytes;
+import dev.stator.core.format.ArchiveRecord.Digest;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.XxHash64;
 import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.log.Digests;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class EntryDigests {
     private static final int ENTRIES_PER_CHUNK_MAX = 1024;
     private static final int CHUNK_OVERHEAD_BYTES = 160;
-    private static final long MICROS_PER_SECOND = 1_000_000;
-    private static final long SECONDS_MAX = 0xFFFF_FFFFL;
-    private static final long MIX = 0x9E3779B97F4A7C15L;
 
     /** Replaces the digest of an entry whose copies differ, so a third copy ends no second span. */
     private static final long DISPUTED = 0;
@@ -37,7 +34,7 @@ final class EntryDigests {
      */
     record Difference(KeyRange range, long fromMicros) {}
 
-    /** Consecutive entries. Each has 32 bits of digest above the second of its oldest version. */
+    /** The digests of consecutive entries. */
     private static final class Chunk {
         private final GroupId group;
         private final long firstLsn;
@@ -49,6 +46,10 @@ final class EntryDigests {
             this.group = group;
             this.firstLsn = firstLsn;
             this.range = range;
+        }
+
+        long at(long lsn) {
+            return entries[(int) (lsn - firstLsn)];
         }
 
         long sizeBytes() {
@@ -69,7 +70,7 @@ final class EntryDigests {
      * @param range has the entry's keys
      */
     void remember(ArchiveRecord entry, KeyRange range) {
-        Chunk chunk = chunkBefore(entry);
+        Chunk chunk = chunkBefore(entry.group(), entry.lsn());
         if (chunk == null
                 || chunk.firstLsn + chunk.count != entry.lsn()
                 || chunk.count == ENTRIES_PER_CHUNK_MAX
@@ -83,7 +84,7 @@ final class EntryDigests {
             sizeBytes += (long) chunk.count * Long.BYTES;
             chunk.entries = Arrays.copyOf(chunk.entries, 2 * chunk.count);
         }
-        chunk.entries[chunk.count++] = digest(entry);
+        chunk.entries[chunk.count++] = Digests.of(entry);
         while (sizeBytes > bytesMax) {
             Chunk oldest = byAge.removeFirst();
             sizeBytes -= oldest.sizeBytes();
@@ -96,49 +97,32 @@ final class EntryDigests {
         }
     }
 
-    /** Returns null if the copy equals the first one, or that is forgotten. */
-    @Nullable Difference compare(ArchiveRecord copy) {
-        Chunk chunk = chunkBefore(copy);
-        if (chunk == null || copy.lsn() >= chunk.firstLsn + chunk.count) {
-            return null;
-        }
-        int index = (int) (copy.lsn() - chunk.firstLsn);
-        long first = chunk.entries[index];
-        long second = digest(copy);
-        if (first == second || first == DISPUTED) {
-            return null;
-        }
-        chunk.entries[index] = DISPUTED;
-        return new Difference(
-                chunk.range,
-                Math.min(first & SECONDS_MAX, second & SECONDS_MAX) * MICROS_PER_SECOND);
-    }
-
-    private @Nullable Chunk chunkBefore(ArchiveRecord entry) {
-        NavigableMap<Long, Chunk> chunks = byGroup.get(entry.group());
-        Map.Entry<Long, Chunk> floor = chunks == null ? null : chunks.floorEntry(entry.lsn());
-        return floor == null ? null : floor.getValue();
-    }
-
-    private static long digest(ArchiveRecord record) {
-        long hash = 0;
-        long seconds = SECONDS_MAX;
-        if (record instanceof ArchiveRecord.Entry entry) {
-            for (Version version : entry.versions()) {
-                hash =
-                        mix(
-                                mix(hash, version.key().bytes()) + version.timestampMicros(),
-                                version.item());
-                seconds = Math.clamp(version.timestampMicros() / MICROS_PER_SECOND, 0, seconds);
+    /** Returns null if the copies equal the first ones, or one of those is forgotten. */
+    @Nullable Difference compare(Digest copies) {
+        long firstLsn = copies.lsn() - copies.entries() + 1;
+        long folded = Digests.NONE;
+        KeyRange range = null;
+        for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
+            Chunk chunk = chunkBefore(copies.group(), lsn);
+            if (chunk == null || lsn >= chunk.firstLsn + chunk.count || chunk.at(lsn) == DISPUTED) {
+                return null;
             }
-        } else if (record instanceof ArchiveRecord.Split split) {
-            hash = mix(split.child().value(), split.childRange().from().bytes());
+            folded = Digests.join(folded, chunk.at(lsn));
+            range = range == null ? chunk.range : range;
         }
-        return (hash & ~SECONDS_MAX) | seconds;
+        if (range == null || folded == copies.digest()) {
+            return null;
+        }
+        for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
+            Chunk chunk = Objects.requireNonNull(chunkBefore(copies.group(), lsn));
+            chunk.entries[(int) (lsn - chunk.firstLsn)] = DISPUTED;
+        }
+        return new Difference(range, Digests.oldestMicros(Digests.join(folded, copies.digest())));
     }
 
-    private static long mix(long hash, @Nullable Bytes bytes) {
-        long more = bytes == null ? 1 : XxHash64.hash(bytes.unsafeArray(), 0, bytes.size());
-        return (Long.rotateLeft(hash, 23) ^ more) * MIX;
+    private @Nullable Chunk chunkBefore(GroupId group, long lsn) {
+        NavigableMap<Long, Chunk> chunks = byGroup.get(group);
+        Map.Entry<Long, Chunk> floor = chunks == null ? null : chunks.floorEntry(lsn);
+        return floor == null ? null : floor.getValue();
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.layer.LayerWriter;
 import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.log.Digests;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectReader;
 import dev.stator.storage.archive.manifest.Chain;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Fold {
     private static final int OBJECTS_PER_STEP_MAX = 64;
 
-    /** A step reads at most so many times the buffer's size, since most of it is copies. */
+    /** A step reads at most so many times the buffer's size, since it may be mostly copies. */
     private static final int READ_FACTOR = 4;
 
     private static final int OUTAGE_HOLE_WAITS = 30;
@@ -154,7 +155,7 @@ final class Fold {
         draft.changed();
     }
 
-    /** Other replicas have the entries too, so the chains tell whether this leaves a hole. */
+    /** Other replicas upload the entries too, so the chains tell whether this leaves a hole. */
     private void skip(LogObjectName name, BadObject bad) throws IOException {
         LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
         if (bad.kind() != Kind.OBJECT_MISSING || !logs.mayBeDeleted(last)) {
@@ -218,6 +219,7 @@ final class Fold {
                     table.beginAt(chain, end);
                 }
             }
+            case ArchiveRecord.Digest copies -> compare(table, chain, copies);
         }
         table.handOver(chain);
     }
@@ -237,7 +239,12 @@ final class Fold {
             digests.remember(entry, chain.range());
             return true;
         }
-        EntryDigests.Difference difference = digests.compare(entry);
+        compare(table, chain, Digests.recordOf(entry));
+        return false;
+    }
+
+    private void compare(DraftTable table, DraftChain chain, ArchiveRecord.Digest copies) {
+        EntryDigests.Difference difference = digests.compare(copies);
         if (difference != null) {
             table.distrust(
                     range -> range.intersect(difference.range()).isPresent(),
@@ -245,10 +252,13 @@ final class Fold {
             draft.found(
                     Kind.COPIES_DIFFER,
                     chain,
-                    entry.lsn(),
-                    "two replicas have uploaded different entries for LSN " + entry.lsn());
+                    copies.lsn(),
+                    "two replicas have uploaded different entries for LSN "
+                            + copies.lsn()
+                            + (copies.entries() == 1
+                                    ? ""
+                                    : " or the " + (copies.entries() - 1) + " before"));
         }
-        return false;
     }
 
     /** Writes the buffer as a layer of the draft. The draft is not whole before that. */

@@ -9,6 +9,7 @@ import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
@@ -30,6 +31,7 @@ final class Published {
     private final Map<TableId, Reach> reaches;
     private final Set<Pin> wholePins = new HashSet<>();
     private final Map<TableId, List<Gap>> clockGaps = new HashMap<>();
+    private final Map<GroupId, Long> reachedLsns = new HashMap<>();
     private final Set<TableId> givenUp = new HashSet<>();
     private final List<ArchivedMoments.Loss> losses = new ArrayList<>();
     private final Map<Pin, String> lostPins = new HashMap<>();
@@ -52,6 +54,7 @@ final class Published {
             table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
             clockGaps.put(table.id(), table.clocks().gaps());
+            table.chains().forEach(chain -> reachedLsns.put(chain.group(), chain.reachedLsn()));
             Losses lost = new Losses(manifest, table);
             losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
             lost.ofPins()
@@ -103,7 +106,8 @@ final class Published {
                 losses,
                 lostPins,
                 manifest.head().retentionMicros(),
-                clockGaps);
+                clockGaps,
+                reachedLsns);
     }
 
     ArchiveStatus.Manifest summary() {

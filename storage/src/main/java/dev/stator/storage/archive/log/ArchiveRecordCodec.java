@@ -3,6 +3,7 @@ package dev.stator.storage.archive.log;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.BaseEnd;
 import dev.stator.core.format.ArchiveRecord.BasePage;
+import dev.stator.core.format.ArchiveRecord.Digest;
 import dev.stator.core.format.ArchiveRecord.Entry;
 import dev.stator.core.format.ArchiveRecord.Mark;
 import dev.stator.core.format.ArchiveRecord.Split;
@@ -29,6 +30,7 @@ import java.util.List;
  *   3 mark       range settled(8) last(1)
  *   4 base page  base(8) page versions
  *   5 base end   base(8) pages range valid-from(8)
+ *   6 digest     entries digest(8)
  * versions   count, and for each: key(length, bytes) timestamp(8) item(length, bytes; 0: a delete)
  * range      from(length, bytes) has-end(1) [to(length, bytes)]
  * </pre>
@@ -39,6 +41,7 @@ public final class ArchiveRecordCodec {
     private static final int MARK = 3;
     private static final int BASE_PAGE = 4;
     private static final int BASE_END = 5;
+    private static final int DIGEST = 6;
     private static final int DATED = 16;
 
     private static final int VERSION_BYTES_MIN = 2 + Long.BYTES;
@@ -75,6 +78,11 @@ public final class ArchiveRecordCodec {
                 writeRange(writer, end.range());
                 writer.writeFixed64(end.validFromMicros());
             }
+            case Digest digest -> {
+                writeHead(writer, DIGEST, record);
+                writer.writeVarint(digest.entries());
+                writer.writeFixed64(digest.digest());
+            }
         }
     }
 
@@ -108,7 +116,7 @@ public final class ArchiveRecordCodec {
     /**
      * @throws MalformedEncodingException if the next bytes are no record
      */
-    static ArchiveRecord read(BinaryReader reader) {
+    public static ArchiveRecord read(BinaryReader reader) {
         try {
             return readRecord(reader);
         } catch (IllegalArgumentException e) {
@@ -159,6 +167,8 @@ public final class ArchiveRecordCodec {
                             reader.readVarint32(),
                             readRange(reader),
                             reader.readFixed64());
+            case DIGEST ->
+                    new Digest(group, table, lsn, reader.readVarint32(), reader.readFixed64());
             default -> throw new MalformedEncodingException("unknown kind of record: " + kind);
         };
     }

@@ -28,7 +28,7 @@ public final class LogObjectWriter {
 
     public LogObjectWriter(LogObjectName name, BlockSeal seal) {
         this.name = name.toString();
-        this.seal = seal.quick(); // Three nodes upload each entry, and the fold deletes it soon.
+        this.seal = seal.quick(); // The fold deletes the object soon.
         object.writeFixed32(MAGIC);
         object.writeFixed32(VERSION);
     }
@@ -37,27 +37,27 @@ public final class LogObjectWriter {
     public LogObjectWriter add(List<? extends ArchiveRecord> records) {
         BinaryWriter block = new BinaryWriter();
         records.forEach(record -> ArchiveRecordCodec.write(block, record));
-        return addEncoded(block.toByteArray());
+        return addEncoded(block.unsafeArray(), block.size());
     }
 
     /** Adds a block of records that {@link ArchiveRecordCodec} has written. */
-    public LogObjectWriter addEncoded(byte[] records) {
-        if (records.length == 0 || records.length > BLOCK_BYTES_MAX) {
-            throw new IllegalArgumentException("a block of " + records.length + " bytes");
+    public LogObjectWriter addEncoded(byte[] records, int length) {
+        if (length == 0 || length > BLOCK_BYTES_MAX) {
+            throw new IllegalArgumentException("a block of " + length + " bytes");
         }
-        append(records);
+        append(records, length);
         return this;
     }
 
-    private void append(byte[] content) {
-        byte[] sealed = seal.seal(name, object.size(), content);
+    private void append(byte[] content, int length) {
+        byte[] sealed = seal.seal(name, object.size(), content, 0, length);
         object.writeFixed32(sealed.length);
         object.writeRaw(sealed);
     }
 
     /** Ends the object, and returns its bytes. */
     public byte[] finish() {
-        append(new byte[0]);
+        append(new byte[0], 0);
         return object.toByteArray();
     }
 }

@@ -80,6 +80,7 @@ public final class PlaceCheck {
                 report.demandServed(),
                 report.basesUnderWay(),
                 new ArchiveReport.Spool(spool.bytes(), spool.ageMillis(), spool.lostBytes(), error),
-                report.doubts());
+                report.doubts(),
+                report.heldGroups());
     }
 }

@@ -13,8 +13,10 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storage.archive.log.ArchiveRecordCodec;
 import dev.stator.storage.disk.DamagedFileException;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,7 +55,8 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         long bytes();
     }
 
-    private record QueuedEntry(GroupId group, long tableId, LogEntry entry) implements Given {
+    private record QueuedEntry(GroupId group, long tableId, LogEntry entry, boolean leads)
+            implements Given {
         @Override
         public long bytes() {
             return OVERHEAD_BYTES + entry.payload().length;
@@ -75,6 +78,9 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     /** The tables of the last orders, or null before the first. The files may lag behind. */
     private volatile SpoolState.@Nullable Tables ordered;
+
+    /** Of the block that is being written; see {@link SpoolFile#ledGroups}. */
+    private final Set<GroupId> ledGroups = new HashSet<>();
 
     private long writes;
     private boolean isClosed;
@@ -123,13 +129,13 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     @Override
-    public void give(GroupId group, long tableId, LogEntry entry) {
-        offer(new QueuedEntry(group, tableId, entry));
+    public void give(GroupId group, long tableId, LogEntry entry, boolean leads) {
+        offer(new QueuedEntry(group, tableId, entry, leads));
     }
 
     @Override
     public void giveAgain(GroupId group, TableId table, List<LogEntry> entries) {
-        entries.forEach(entry -> add(new QueuedEntry(group, table.value(), entry)));
+        entries.forEach(entry -> add(new QueuedEntry(group, table.value(), entry, false)));
     }
 
     @Override
@@ -248,7 +254,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         try {
             record =
                     switch (queued) {
-                        case QueuedEntry(GroupId group, long tableId, LogEntry entry) ->
+                        case QueuedEntry(GroupId group, long tableId, LogEntry entry, _) ->
                                 EntryRecords.of(group, new TableId(tableId), entry);
                         case QueuedRecord ready -> ready.record();
                     };
@@ -260,12 +266,23 @@ public final class Spool implements SpoolIntake, AutoCloseable {
             block.writeRaw(new byte[SpoolFile.HEAD_BYTES]);
         }
         ArchiveRecordCodec.write(block, record);
+        if (needsEntriesBefore(queued, record)) {
+            ledGroups.add(record.group());
+        }
+    }
+
+    /** A mark, a split or a base must not reach the archivist before the entries below it. */
+    private static boolean needsEntriesBefore(Given queued, ArchiveRecord record) {
+        return record instanceof ArchiveRecord.Entry
+                ? queued instanceof QueuedEntry entry && entry.leads()
+                : !(record instanceof ArchiveRecord.Digest);
     }
 
     private void append(BinaryWriter block, long takenBytes) {
         if (block.size() > 0) {
-            files.append(block.unsafeArray(), block.size());
+            files.append(block.unsafeArray(), block.size(), ledGroups);
             block.reset();
+            ledGroups.clear();
         }
         queuedBytes.addAndGet(-takenBytes);
     }
@@ -295,6 +312,10 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         checkOpen();
         if (offset >= file.sizeBytes()) {
             file.wasRead();
+            return null;
+        }
+        if (file.isDeleted()) {
+            file.skipFrom(offset); // It has given way, and was counted as lost.
             return null;
         }
         try {
@@ -329,6 +350,27 @@ public final class Spool implements SpoolIntake, AutoCloseable {
                 "a file is deleted only once it is sealed, and uploaded or reported as lost",
                 uploadedBytes,
                 file.sizeBytes());
+        files.delete(file);
+    }
+
+    /** Keeps a file of which all but some copies of entries are in a log object. */
+    synchronized void hold(SpoolFile file) throws IOException {
+        checkOpen();
+        files.hold(file);
+    }
+
+    synchronized boolean holdsTooMuch() {
+        return files.holdsTooMuch();
+    }
+
+    /** Deletes a held file. */
+    synchronized void release(SpoolFile file, long neededEntries) throws IOException {
+        checkOpen();
+        Invariants.check(
+                file.isHeld() && neededEntries == 0,
+                "a held file is deleted only once each copy is uploaded, or in a published manifest",
+                file.number(),
+                neededEntries);
         files.delete(file);
     }
 

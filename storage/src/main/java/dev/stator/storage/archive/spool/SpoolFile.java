@@ -1,21 +1,25 @@
 package dev.stator.storage.archive.spool;
 
+import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.log.LogObjectWriter;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One file of the spool: blocks of encoded records. It is open for appends until it is sealed, and
- * no later run appends to it. The spool's lock guards it.
+ * no later run appends to it. A file is <i>held</i> once all but its copies of other leaders'
+ * entries are uploaded; its name tells that to later runs. The spool's lock guards it.
  *
  * <pre>
  * block   version(1) length(4) checksum(4) records
@@ -28,12 +32,16 @@ final class SpoolFile {
     static final int HEAD_BYTES = 1 + 2 * Integer.BYTES;
 
     private static final byte VERSION = 1;
-    private static final Pattern NAME = Pattern.compile("[0-7][0-9a-f]{15}\\.spool");
+    private static final Pattern NAME = Pattern.compile("[0-7][0-9a-f]{15}\\.(spool|held)");
+    private static final String HELD = ".held";
 
     private final Disk disk;
     private final long number;
     private final long createdMillis;
     private final boolean isOfEarlierRun;
+    private final Set<GroupId> ledGroups = new HashSet<>();
+    private boolean isHeld;
+    private boolean isDeleted;
     private @Nullable DiskFile open;
     private long sizeBytes;
     private long syncedBytes;
@@ -60,6 +68,7 @@ final class SpoolFile {
         }
         long number = HexFormat.fromHexDigitsToLong(name, 0, 2 * Long.BYTES);
         SpoolFile file = new SpoolFile(disk, number, nowMillis, true);
+        file.isHeld = name.endsWith(HELD);
         try (DiskFile found = disk.open(name)) {
             // After the death of a process its writes are readable, and not yet durable.
             found.sync();
@@ -70,7 +79,21 @@ final class SpoolFile {
     }
 
     String name() {
-        return HexFormat.of().toHexDigits(number) + ".spool";
+        return HexFormat.of().toHexDigits(number) + (isHeld ? HELD : ".spool");
+    }
+
+    /** Returns the groups whose entries up to this file the node must upload itself. */
+    Set<GroupId> ledGroups() {
+        return ledGroups;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    void hold() throws IOException {
+        disk.rename(name(), HexFormat.of().toHexDigits(number) + HELD);
+        isHeld = true;
     }
 
     long number() {
@@ -194,7 +217,12 @@ final class SpoolFile {
         return (int) crc.getValue();
     }
 
+    boolean isDeleted() {
+        return isDeleted;
+    }
+
     void delete() throws IOException {
+        isDeleted = true;
         close();
         disk.delete(name());
     }

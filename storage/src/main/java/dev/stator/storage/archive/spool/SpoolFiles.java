@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.spool;
 
+import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +24,16 @@ import org.jspecify.annotations.Nullable;
  * before a new base, so the oldest ones are worth more.
  */
 final class SpoolFiles {
-    /** The size of all files, and when the oldest was created. */
+    /** The size of the files that wait for an upload, and when the oldest was created. */
     record Status(long bytes, long oldestMillis) {}
 
     /** Is told of each loss. */
     interface Losses {
         void lost(long bytes, String reason);
     }
+
+    /** Held files may take one part in so many of the spool. */
+    private static final int HELD_PART = 4;
 
     private final SpoolHost host;
     private final SpoolOptions options;
@@ -37,6 +42,10 @@ final class SpoolFiles {
     /** Only the last one may be open. */
     private final ArrayDeque<SpoolFile> files = new ArrayDeque<>();
 
+    /** The files that this run has held, which are older than the others. */
+    private final ArrayDeque<SpoolFile> held = new ArrayDeque<>();
+
+    private long heldBytes;
     private @Nullable Disk directory;
     private long lastNumber;
     private long bytes;
@@ -114,14 +123,15 @@ final class SpoolFiles {
     }
 
     /** Appends a block, see {@link SpoolFile#append}. */
-    void append(byte[] block, int length) {
-        if (bytes + length > allowedBytes()) {
-            losses.lost(length, "it is full with " + bytes + " bytes");
+    void append(byte[] block, int length, Set<GroupId> ledGroups) {
+        if (takenBytes() + length > allowedBytes()) {
+            losses.lost(length, "it is full with " + takenBytes() + " bytes");
             seal();
             return;
         }
         try {
             SpoolFile file = openFile();
+            file.ledGroups().addAll(ledGroups);
             file.append(block, length);
             count(length);
             if (file.sizeBytes() >= options.fileBytes()) {
@@ -142,12 +152,36 @@ final class SpoolFiles {
     }
 
     private long allowedBytes() {
-        return options.allowedBytes(bytes, host.spareBytes());
+        return options.allowedBytes(takenBytes(), host.spareBytes());
     }
 
-    /** Deletes the newest files while the disk needs their room. */
+    private long takenBytes() {
+        return bytes + heldBytes;
+    }
+
+    /** Returns whether held files take room that an outage of the object store would need. */
+    boolean holdsTooMuch() {
+        return heldBytes > allowedBytes() / HELD_PART;
+    }
+
+    /** Sets the oldest file aside. */
+    void hold(SpoolFile file) throws IOException {
+        file.hold();
+        files.remove(file);
+        count(-file.sizeBytes());
+        held.add(file);
+        heldBytes += file.sizeBytes();
+    }
+
+    /**
+     * Deletes files while the disk needs their room: held ones, which are spare, then the newest.
+     */
     void giveWay() {
         long allowedBytes = allowedBytes();
+        while (takenBytes() > allowedBytes && !held.isEmpty()) {
+            losses.lost(held.getLast().sizeBytes(), "it gives way at " + allowedBytes + " bytes");
+            delete(held.getLast());
+        }
         while (bytes > allowedBytes && files.size() > 1) {
             SpoolFile newest = files.getLast();
             Invariants.check(
@@ -205,11 +239,15 @@ final class SpoolFiles {
     void delete(SpoolFile file) {
         if (files.remove(file)) {
             count(-file.sizeBytes());
-            try {
-                file.delete();
-            } catch (IOException e) {
-                host.lost("a file of the spool cannot be deleted: " + e.getMessage());
-            }
+        } else if (held.remove(file)) {
+            heldBytes -= file.sizeBytes();
+        } else {
+            return;
+        }
+        try {
+            file.delete();
+        } catch (IOException e) {
+            host.lost("a file of the spool cannot be deleted: " + e.getMessage());
         }
     }
 

@@ -4,7 +4,7 @@ package dev.stator.storage.archive.spool;
  * The settings of a spool.
  *
  * @param spoolsAll whether every table is archived without orders
- * @param fileBytes the size at which a file ends; each file becomes one log object
+ * @param fileBytes the size at which a file ends; no log object has more than one file
  * @param queuedBytesMax the heap that records may hold until they are written
  * @param bytesMax the size of all files
  */

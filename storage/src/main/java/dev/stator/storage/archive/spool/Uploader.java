@@ -1,9 +1,14 @@
 package dev.stator.storage.archive.spool;
 
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Entry;
 import dev.stator.core.node.spool.Bases;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.log.ArchiveRecordCodec;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectWriter;
 import dev.stator.storage.archive.objects.BlockSeal;
@@ -11,14 +16,20 @@ import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a node's orders, and turns the files of its spool into log objects, the oldest first. A
  * file goes once its object exists and the spool's state has recorded that. Objects are named by
  * the run that uploads them, so a copy of the directory never takes the names of the original.
+ *
+ * <p>An object has only the entries of groups that the node led. The file then stays for the rest;
+ * see {@link HeldCopies}.
  *
  * <p>A full file is uploaded at once. Besides, each period and each demand begin a round:
  *
@@ -34,6 +45,15 @@ import org.jspecify.annotations.Nullable;
 public final class Uploader {
     /** How long a round waits for the marks of a shard. */
     static final long MARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * How long a file is held, from its creation on. The leader uploads its last entry within two
+     * periods, and the archivist waits four for a hole.
+     */
+    static final int HOLD_PERIODS = 3;
+
+    /** Leaves time for a report and the orders that answer it, where periods are short. */
+    private static final long HOLD_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * Where and when the node uploads.
@@ -64,11 +84,16 @@ public final class Uploader {
     /** A round that waits for the upload of the files up to a number. */
     private record Sealed(long demand, List<ArchiveOrders.Base> bases, long lastFile) {}
 
+    private interface Upload {
+        void run() throws IOException;
+    }
+
     private final Spool spool;
     private final SpoolHost host;
     private final Setup setup;
     private final List<? extends Shard> shards;
     private final BaseOrders bases = new BaseOrders();
+    private final HeldCopies copies;
 
     private volatile long demand;
     private volatile long demandServed;
@@ -87,12 +112,16 @@ public final class Uploader {
         this.host = host;
         this.setup = setup;
         this.shards = shards;
+        this.copies = new HeldCopies(spool);
         this.markAtNanos = nowNanos + setup.periodNanos();
     }
 
     /** Takes the present orders. One thread at a time calls it. */
     public void obey(ArchiveOrders orders) {
         spool.obey(orders);
+        if (copies.obey(orders)) {
+            host.wantsUpload();
+        }
         if (bases.become(orders.bases())) {
             for (int i = 0; i < shards.size(); i++) {
                 int index = i;
@@ -118,6 +147,7 @@ public final class Uploader {
         long served = demandServed; // These first: the uploads must include what they tell of.
         var underWay = bases.underWay();
         SpoolFiles.Status status = spool.status();
+        List<GroupId> heldGroups = copies.groups();
         long ageMillis =
                 status.bytes() == 0
                         ? 0
@@ -127,7 +157,8 @@ public final class Uploader {
                 served,
                 underWay,
                 new ArchiveReport.Spool(status.bytes(), ageMillis, spool.lostBytes(), lastError),
-                ArchiveReport.Doubts.NONE);
+                ArchiveReport.Doubts.NONE,
+                heldGroups);
     }
 
     /**
@@ -139,7 +170,14 @@ public final class Uploader {
     public long step(long nowNanos) throws IOException {
         mark(nowNanos);
         sealRound();
+        copies.dropFolded();
         Optional<SpoolFile> file = spool.oldestSealed();
+        Optional<HeldCopies.Due> due =
+                copies.due(nowNanos, file.map(SpoolFile::ledGroups).orElse(Set.of()));
+        if (due.isPresent()) {
+            tryUpload(() -> upload(due.get()));
+            return 0;
+        }
         if (sealed != null && file.filter(this::isOfRound).isEmpty()) {
             bases.uploaded(sealed.bases());
             demandServed = sealed.demand();
@@ -147,10 +185,11 @@ public final class Uploader {
             return 0;
         }
         if (file.isPresent()) {
-            tryUpload(file.get());
+            tryUpload(() -> upload(file.get(), nowNanos));
             return 0;
         }
-        return Math.max(0, (marking == null ? markAtNanos : marking.deadlineNanos()) - nowNanos);
+        long roundNanos = (marking == null ? markAtNanos : marking.deadlineNanos()) - nowNanos;
+        return Math.max(0, Math.min(roundNanos, copies.nanosUntilDue(nowNanos)));
     }
 
     private boolean isOfRound(SpoolFile file) {
@@ -201,9 +240,9 @@ public final class Uploader {
         }
     }
 
-    private void tryUpload(SpoolFile file) throws IOException {
+    private void tryUpload(Upload upload) throws IOException {
         try {
-            upload(file);
+            upload.run();
             lastError = "";
         } catch (IOException e) {
             lastError = e.getMessage() == null ? e.toString() : e.getMessage();
@@ -212,27 +251,82 @@ public final class Uploader {
         }
     }
 
-    private void upload(SpoolFile file) throws IOException {
-        byte[] block = spool.read(file, 0);
-        if (block == null) {
-            spool.delete(file, 0);
-            return;
+    private void upload(HeldCopies.Due due) throws IOException {
+        Predicate<ArchiveRecord> isDue =
+                record -> record instanceof Entry && due.groups().contains(record.group());
+        if (upload(due.held().file(), isDue).isPresent()) {
+            copies.uploaded(due);
         }
+    }
+
+    /** Of an earlier run's file it is not known which groups the node led, so all entries go. */
+    private void upload(SpoolFile file, long nowNanos) throws IOException {
+        long ageMillis = Math.max(0, host.wallClockMillis() - file.createdMillis());
+        long leftNanos =
+                Math.max(HOLD_NANOS_MIN, HOLD_PERIODS * setup.periodNanos())
+                        - TimeUnit.MILLISECONDS.toNanos(ageMillis);
+        boolean holds = copies.areAllowed() && !file.isOfEarlierRun() && leftNanos > 0;
+        HeldCopies.Held held = new HeldCopies.Held(file, nowNanos + leftNanos);
+        Predicate<ArchiveRecord> goesNow =
+                record -> {
+                    if (!(record instanceof Entry)) {
+                        return !file.isHeld(); // A repeated mark would seem to set a clock back.
+                    }
+                    if (!holds || file.ledGroups().contains(record.group())) {
+                        return true;
+                    }
+                    held.add(record);
+                    return false;
+                };
+        OptionalLong readBytes = upload(file, goesNow);
+        if (readBytes.isPresent() && held.isEmpty()) {
+            spool.delete(file, readBytes.getAsLong());
+        } else if (readBytes.isPresent()) {
+            copies.add(held);
+        }
+    }
+
+    /**
+     * Creates a log object of the wanted records, if there are any.
+     *
+     * @return how much of the file could be read, or empty if the upload must be repeated
+     */
+    private OptionalLong upload(SpoolFile file, Predicate<ArchiveRecord> isWanted)
+            throws IOException {
         LogObjectName name =
                 new LogObjectName(setup.cluster(), setup.node(), setup.run(), sequence + 1);
         LogObjectWriter object = new LogObjectWriter(name, setup.seal());
+        boolean hasRecords = false;
         long offset = 0;
-        while (block != null) {
-            object.addEncoded(block);
+        for (byte[] block = spool.read(file, 0); block != null; block = spool.read(file, offset)) {
             offset += SpoolFile.HEAD_BYTES + block.length;
-            block = spool.read(file, offset);
+            int length = retain(block, isWanted);
+            if (length > 0) {
+                object.addEncoded(block, length);
+                hasRecords = true;
+            }
+        }
+        if (!hasRecords) {
+            return OptionalLong.of(offset);
         }
         // If an earlier attempt has taken the name with other bytes, the file gets the next one.
         boolean hasFile = setup.store().create(name.toString(), object.finish());
         spool.uploaded(new ArchiveReport.Uploaded(name.run(), name.sequence()));
         sequence++;
-        if (hasFile) {
-            spool.delete(file, offset);
+        return hasFile ? OptionalLong.of(offset) : OptionalLong.empty();
+    }
+
+    /** Moves the wanted records to the start of their block, and returns their length. */
+    private static int retain(byte[] block, Predicate<ArchiveRecord> isWanted) {
+        BinaryReader reader = new BinaryReader(block);
+        int length = 0;
+        while (reader.remaining() > 0) {
+            int from = reader.position();
+            if (isWanted.test(ArchiveRecordCodec.read(reader))) {
+                System.arraycopy(block, from, block, length, reader.position() - from);
+                length += reader.position() - from;
+            }
         }
+        return length;
     }
 }

@@ -16,6 +16,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.layer.PartCheck;
+import dev.stator.storage.archive.log.Digests;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MissingObjectException;
@@ -191,6 +192,25 @@ class ArchivistTest {
         archive.upload(2, right);
         assertThat(archive.drain().wantedBases()).isEmpty();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void aDigestIsComparedWithTheEntriesThatItStandsFor() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry first = log.put(1, "b");
+        ArchiveRecord.Entry second = log.put(2, "c");
+        archive.upload(0, first, second, log.mark());
+        archive.drain();
+        long right = Digests.join(Digests.of(first), Digests.of(second));
+        long wrong = Digests.join(Digests.of(first), Digests.of(first));
+
+        archive.upload(1, new ArchiveRecord.Digest(log.group, log.table, log.lsn, 2, right));
+        assertThat(archive.drain().findings()).isEmpty();
+
+        archive.upload(2, new ArchiveRecord.Digest(log.group, log.table, log.lsn, 2, wrong));
+        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
+        assertThat(log.window().latestMicros()).isEqualTo(before + SECOND - 1);
     }
 
     @Test

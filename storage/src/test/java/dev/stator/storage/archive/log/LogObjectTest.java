@@ -98,7 +98,10 @@ class LogObjectTest {
     void aSoundBlockThatHoldsNoRecordIsDamage() {
         byte[] unknownKind = {99, 5, 6, 1};
         assertDamaged(
-                NAME, new LogObjectWriter(NAME, BlockSeal.PLAIN).addEncoded(unknownKind).finish());
+                NAME,
+                new LogObjectWriter(NAME, BlockSeal.PLAIN)
+                        .addEncoded(unknownKind, unknownKind.length)
+                        .finish());
     }
 
     @Test

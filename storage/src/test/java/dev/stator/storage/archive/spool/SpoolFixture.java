@@ -55,6 +55,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     Store store = Store.ANSWERS;
     boolean isAllowed = true;
     boolean marks = true;
+    boolean leads = true;
     boolean opensFiles = true;
     boolean hasBug;
     long spareBytes = Long.MAX_VALUE;
@@ -87,7 +88,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
             var command = new Command.Changes(List.of(new Command.Change.Delete(key, ++lastLsn)));
             byte[] payload = CommandCodec.encode(command);
             var entry = new LogEntry(lastLsn, Ballot.NONE, LogEntry.Kind.COMMAND, payload);
-            spool.give(GROUP, TABLE.value(), entry);
+            spool.give(GROUP, TABLE.value(), entry, leads);
         }
     }
 
@@ -137,12 +138,16 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     List<String> files() throws IOException {
-        return disk.list("spool").stream().filter(name -> name.endsWith(".spool")).toList();
+        return disk.list("spool").stream()
+                .filter(name -> name.endsWith(".spool") || name.endsWith(".held"))
+                .toList();
     }
 
     @Override
     public void mark(long wantedMicros, long demand, Runnable then) {
-        if (marks) {
+        if (!leads) {
+            then.run();
+        } else if (marks) {
             spool.give(
                     new ArchiveRecord.Mark(
                             GROUP, TABLE, lastLsn, KeyRange.ALL, wantedMicros, demand));

@@ -202,7 +202,7 @@ class SpoolTest extends SpoolFixture {
     @Test
     void anEntryThatCannotBeDecodedIsLostAlone() throws IOException {
         byte[] unknown = {(byte) 0xEE, 1};
-        spool.give(GROUP, 6, new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, unknown));
+        spool.give(GROUP, 6, new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, unknown), true);
         give(1);
         passPeriod();
 

@@ -1,0 +1,103 @@
+------------------------------ MODULE Spooling ------------------------------
+(* How the entries of one group reach the archive. Every replica spools what it applies. The      *)
+(* leader uploads it with a mark. A follower holds its copy until a published manifest has the    *)
+(* entry, and uploads it at any time before that, since time-outs are not specified.              *)
+(* The store may lose an object that is not folded, and a node its disk.                          *)
+EXTENDS Naturals, FiniteSets, TLC
+
+CONSTANTS Node, MaxLsn
+
+VARIABLES
+    leader,     \* the node that gives marks
+    applied,    \* for each node, its last entry
+    spool,      \* for each node, the entries on its disk
+    objects,    \* the log objects in the store, each a set of entries with its node
+    marked,     \* the highest LSN of an uploaded mark
+    folded,     \* the entries in the layers of the published manifest
+    losses      \* how many objects and disks were lost
+
+vars == <<leader, applied, spool, objects, marked, folded, losses>>
+
+Init ==
+    /\ leader \in Node
+    /\ applied = [n \in Node |-> 0]
+    /\ spool = [n \in Node |-> {}]
+    /\ objects = {}
+    /\ marked = 0
+    /\ folded = {}
+    /\ losses = 0
+
+Stored == folded \cup UNION {object.entries : object \in objects}
+
+Apply(n) ==
+    /\ applied[n] < MaxLsn
+    /\ applied' = [applied EXCEPT ![n] = @ + 1]
+    /\ spool' = [spool EXCEPT ![n] = @ \cup {applied[n] + 1}]
+    /\ UNCHANGED <<leader, objects, marked, folded, losses>>
+
+Lead(n) == leader' = n /\ UNCHANGED <<applied, spool, objects, marked, folded, losses>>
+
+Upload(n, entries) ==
+    /\ objects' = IF entries = {} THEN objects ELSE objects \cup {[node |-> n, entries |-> entries]}
+    /\ spool' = [spool EXCEPT ![n] = @ \ entries]
+
+BeforeMark(n) == spool[n]
+
+Mark(n) ==
+    /\ n = leader
+    /\ Upload(n, BeforeMark(n))
+    /\ marked' = IF applied[n] > marked THEN applied[n] ELSE marked
+    /\ UNCHANGED <<leader, applied, folded, losses>>
+
+UploadDue(n) == Upload(n, spool[n]) /\ UNCHANGED <<leader, applied, marked, folded, losses>>
+
+(* The manifest only gains entries, so old news of it allow no more than this does.               *)
+MayDrop(lsn) == 1..lsn \subseteq folded
+
+Drop(n) ==
+    /\ \E lsn \in spool[n] : MayDrop(lsn) /\ spool' = [spool EXCEPT ![n] = @ \ {lsn}]
+    /\ UNCHANGED <<leader, applied, objects, marked, folded, losses>>
+
+Fold(object) ==
+    /\ folded' = folded \cup object.entries
+    /\ objects' = objects \ {object}
+    /\ UNCHANGED <<leader, applied, spool, marked, losses>>
+
+MayLose == losses < Cardinality(Node) - 1 /\ losses' = losses + 1
+
+LoseObject(object) ==
+    /\ MayLose
+    /\ objects' = objects \ {object}
+    /\ UNCHANGED <<leader, applied, spool, marked, folded>>
+
+LoseDisk(n) ==
+    /\ MayLose
+    /\ spool' = [spool EXCEPT ![n] = {}]
+    /\ UNCHANGED <<leader, applied, objects, marked, folded>>
+
+Next ==
+    \/ \E n \in Node : Apply(n) \/ Lead(n) \/ Mark(n) \/ UploadDue(n) \/ Drop(n) \/ LoseDisk(n)
+    \/ \E object \in objects : Fold(object) \/ LoseObject(object)
+
+Spec == Init /\ [][Next]_vars
+
+NodesAreAlike == Permutations(Node)
+
+------------------------------------------------------------------------------
+(* It takes as many losses as there are replicas to lose an entry that all have applied.          *)
+NoSpooledEntryIsLost ==
+    \A lsn \in 1..MaxLsn :
+        (\A n \in Node : applied[n] >= lsn) => lsn \in Stored \cup UNION {spool[n] : n \in Node}
+
+(* If the whole cluster is lost, the store alone gives the group up to its last mark.             *)
+MarkedEntriesAreStored == losses = 0 => 1..marked \subseteq Stored
+
+------------------------------------------------------------------------------
+(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+
+(* MayDrop: the answer to the leader's upload is enough.                                          *)
+DropsWhatIsOnlyUploaded(lsn) == lsn \in Stored
+
+(* BeforeMark: a new leader leaves the entries before its own to the old one.                     *)
+MarksAboveHeldCopies(n) == spool[n] \cap {applied[n]}
+=============================================================================
