@@ -52,7 +52,7 @@ import org.rocksdb.WriteOptions;
  *   <li>Indexes and filters are partitioned into blocks, and lie in the block cache, where they may
  *       keep most of the room against the items. So their memory is bounded, and a get reads a few
  *       blocks at most, however large the store is. Those of level 0, which every get asks, stay in
- *       the cache, and so does each file's list of its blocks of index and filter.
+ *       the cache, and in a large one so does each file's list of these blocks.
  *   <li>A file in which many tombstones lie close together is compacted at once, level by level,
  *       until they are gone: a scan has to pass each of them.
  *   <li>Level 0 is not compressed. Its files are soon written again; and RocksDB would otherwise
@@ -93,6 +93,12 @@ final class RocksSettings implements AutoCloseable {
     private static final long CACHE_PART_BYTES_MIN = 8L << 20;
 
     private static final int CACHE_PARTS_MAX = 64;
+
+    /**
+     * A smaller cache pins no lists of blocks: pinned blocks stay even if they exceed the cache,
+     * and the lists grow with the store and with the square of the keys' length.
+     */
+    private static final long PINNING_CACHE_BYTES_MIN = 128L << 20;
 
     /** A file is compacted where so many of its consecutive rows have so many tombstones. */
     private static final int TOMBSTONE_WINDOW_ROWS = 1_024;
@@ -210,7 +216,7 @@ final class RocksSettings implements AutoCloseable {
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
-                .setPinTopLevelIndexAndFilter(true)
+                .setPinTopLevelIndexAndFilter(options.blockCacheBytes() >= PINNING_CACHE_BYTES_MIN)
                 .setBlockCache(own(cache(options.blockCacheBytes())))
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)

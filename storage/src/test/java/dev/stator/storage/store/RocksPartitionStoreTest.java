@@ -312,6 +312,24 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Test
+    void theIndexOfLongKeysDoesNotExceedASmallCache() throws IOException {
+        int cacheBytes = 64 << 10;
+        RocksStoreOptions tinyCache = new RocksStoreOptions(cacheBytes, SMALL.memtableBytes());
+        String prefix = "p".repeat(1_000);
+        try (PartitionStore tiny =
+                RocksPartitionStore.create(path().resolveSibling("tiny"), tinyCache)) {
+            StoreFile file = tiny.newFile();
+            for (int i = 1_000; i < 5_000; i++) {
+                file.append(List.of(new StoreWrite.Put(key(prefix + i), new byte[1_000])));
+            }
+            file.finish();
+            tiny.ingest(file);
+            assertThat(tiny.get(key(prefix + 2_000))).isNotNull();
+            assertThat(tiny.status().orElseThrow().cacheBytes()).isLessThanOrEqualTo(cacheBytes);
+        }
+    }
+
+    @Test
     void aViewIsScannedPastTheCache() throws IOException {
         store().write(List.of(new StoreBatch(1, 1, row("k"), List.of())));
         store().flush();
