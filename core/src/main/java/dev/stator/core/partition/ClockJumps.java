@@ -96,7 +96,9 @@ public final class ClockJumps {
                 aheadMicros,
                 jumpMicros,
                 landedMicros,
-                lastMicros - landedMicros < TOLD_MICROS ? corrected : Doubt.NONE);
+                lastMicros - landedMicros < (awaitsLeader ? MEMORY_MICROS : TOLD_MICROS)
+                        ? corrected
+                        : Doubt.NONE);
     }
 
     /**
@@ -176,12 +178,17 @@ public final class ClockJumps {
      */
     long beginLeadership(long nowMicros) {
         var _ = doubtAt(nowMicros);
+        leads();
+        boolean isRecent = lastMicros - landedMicros < TOLD_MICROS;
+        return Math.max(nowMicros, isRecent ? corrected.toMicros() : 0);
+    }
+
+    /** Tells that the node leads. From here on marks tell of a correction from before the start. */
+    public void leads() {
         if (awaitsLeader && !corrected.isEmpty() && lastMicros - landedMicros < MEMORY_MICROS) {
             landedMicros = lastMicros; // The other nodes may have started much later.
         }
         awaitsLeader = false;
-        boolean isRecent = lastMicros - landedMicros < TOLD_MICROS;
-        return Math.max(nowMicros, isRecent ? corrected.toMicros() : 0);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.format.Dating;
 import dev.stator.storage.archive.spool.ClockFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The present boot of this machine, as Linux tells it. Elsewhere each run counts as a boot. */
 final class MachineBoot {
@@ -21,13 +23,28 @@ final class MachineBoot {
 
     static ClockFile.Boot present() {
         try {
-            var _ = uptimeMicros();
-            return new ClockFile.Boot(Files.readString(ID).strip(), MachineBoot::uptimeMicros);
+            return of(
+                    Files.readString(ID).strip(),
+                    MachineBoot::uptimeMicros,
+                    MachineBoot::monotonicMicros);
         } catch (IOException | UncheckedIOException | NumberFormatException _) {
-            return new ClockFile.Boot(
-                    UUID.randomUUID().toString(),
-                    () -> TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
+            return new ClockFile.Boot(UUID.randomUUID().toString(), MachineBoot::monotonicMicros);
         }
+    }
+
+    /**
+     * Some containers show the id of their host's boot and the time since their own start. Each
+     * restart of such a container would look like a jump, so the host's monotonic clock is taken.
+     */
+    static ClockFile.Boot of(String id, LongSupplier uptimeMicros, LongSupplier monotonicMicros) {
+        long leastMicros = monotonicMicros.getAsLong() - Dating.TOLERANCE_MICROS;
+        return uptimeMicros.getAsLong() >= leastMicros
+                ? new ClockFile.Boot(id, uptimeMicros)
+                : new ClockFile.Boot(id + " monotonic", monotonicMicros);
+    }
+
+    private static long monotonicMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
     private static long uptimeMicros() {

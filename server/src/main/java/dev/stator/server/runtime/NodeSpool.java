@@ -119,7 +119,7 @@ public final class NodeSpool implements AutoCloseable {
         return new SpoolOptions(
                 archive.isConfigured(),
                 (int) Math.min(fileBytes, bytesMax / FILES_MIN),
-                // Queued entries take no heap of their own: the logs hold them until a flush.
+                // Entries queue only while the disk is slow. The logs have their own copies.
                 plan.memory().replicationLimits(1).allLogsBytes(),
                 bytesMax);
     }
@@ -135,7 +135,7 @@ public final class NodeSpool implements AutoCloseable {
             directory.prepareWrites();
         }
         try {
-            clock.step(mayStore);
+            clock.step(mayStore, spool.hasMarked());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -88,7 +88,8 @@ final class SpoolProcess {
     private void watchClock() {
         long nanos = TimeUnit.MILLISECONDS.toNanos(ClockFile.STEP_MILLIS);
         try {
-            clock.step(spool.isInUse() && process.hasLevel(FeatureLevel.DATINGS));
+            clock.step(
+                    spool.isInUse() && process.hasLevel(FeatureLevel.DATINGS), spool.hasMarked());
         } catch (IOException e) {
             nanos = RETRY_NANOS;
         }

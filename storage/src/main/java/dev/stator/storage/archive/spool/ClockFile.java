@@ -83,8 +83,12 @@ public final class ClockFile {
      * Compares the clocks.
      *
      * @param mayStore whether a table is archived, and the feature level allows the file
+     * @param hasMarked whether a leader of this run has given the spool a mark
      */
-    public void step(boolean mayStore) throws IOException {
+    public void step(boolean mayStore, boolean hasMarked) throws IOException {
+        if (hasMarked) {
+            jumps.leads();
+        }
         ClockState now = jumps.state();
         if (mayStore
                 && (now.landedMicros() != stored.landedMicros()

@@ -30,7 +30,7 @@ class ClockFileTest {
     }
 
     private void runAheadAndCorrect(boolean mayStore) throws IOException {
-        start("first").step(mayStore);
+        start("first").step(mayStore, true);
         upMicros += 30 * SECOND;
         aheadMicros = 0;
     }
@@ -40,6 +40,23 @@ class ClockFileTest {
         runAheadAndCorrect(true);
         assertThat(start("first").atStart().corrected())
                 .isEqualTo(new Doubt(BOOTED + 100 * SECOND, BOOTED + 138 * SECOND, false));
+    }
+
+    @Test
+    void aCorrectionOutlastsRunsThatLeadNothing() throws IOException {
+        runAheadAndCorrect(true);
+        runForFiveMinutes(false);
+        assertThat(start("first").atStart().corrected().isEmpty()).isFalse();
+        runForFiveMinutes(true);
+        assertThat(start("first").atStart().corrected()).isEqualTo(Doubt.NONE);
+    }
+
+    private void runForFiveMinutes(boolean hasMarked) throws IOException {
+        ClockFile file = start("first");
+        for (int minute = 0; minute < 5; minute++) {
+            upMicros += 60 * SECOND;
+            file.step(true, hasMarked);
+        }
     }
 
     @Test
@@ -62,7 +79,7 @@ class ClockFileTest {
         try (DiskFile file = disk.open(ClockFile.NAME)) {
             file.write(ByteBuffer.wrap(new byte[] {-1}), 22);
         }
-        start("first").step(true);
+        start("first").step(true, true);
         var _ = start("first");
         assertThat(losses).singleElement().asString().contains("checksum");
     }
