@@ -26,6 +26,12 @@ final class Acceptor {
     private long deliveredLsn;
     private long flushedLsn;
 
+    /**
+     * Up to here committed entries are delivered only while the store takes them. A start may find
+     * more of them than the heap has room for as batches.
+     */
+    private long pacedLsn;
+
     /** Up to where the log may be cut, as the leader of the promised ballot has said. */
     private long trimLsn;
 
@@ -88,6 +94,7 @@ final class Acceptor {
                 new Configuration(log.baseLsn(), log.baseBallot(), origin.members(), List.of()));
         this.committedLsn = log.baseLsn();
         this.deliveredLsn = log.baseLsn();
+        this.pacedLsn = log.lastLsn();
     }
 
     /**
@@ -198,6 +205,7 @@ final class Acceptor {
     void loseStore() {
         storeLost = true;
         flushedLsn = 0;
+        deliveredLsn = committedLsn;
     }
 
     /** Tells the leader that is followed, if any, that only a snapshot helps. */
@@ -535,6 +543,7 @@ final class Acceptor {
                 ballot.equals(promised), "a leader has promised its own ballot", ballot, promised);
         leaderBallot = ballot;
         leaderIncarnation = leases.incarnation();
+        pacedLsn = Math.min(pacedLsn, log.lastLsn()); // Its own writes never wait.
     }
 
     /** The leader of the ballot leads no more, and relies on no lease that it has for it. */
@@ -557,8 +566,17 @@ final class Acceptor {
         }
     }
 
-    private void deliver() {
+    /** Whether committed entries wait for the store, and so for another {@link #deliver}. */
+    boolean isPaced() {
+        return deliveredLsn < committedLsn;
+    }
+
+    void deliver() {
         while (deliveredLsn < committedLsn) {
+            if (deliveredLsn < pacedLsn && !storeLost && !port.storeKeepsUp()) {
+                pacedLsn = Math.max(pacedLsn, committedLsn);
+                break;
+            }
             deliveredLsn++;
             port.committed(log.entry(deliveredLsn));
         }

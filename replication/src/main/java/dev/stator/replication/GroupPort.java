@@ -21,6 +21,11 @@ public interface GroupPort {
     /** The entry is committed; called once for each LSN since the start, in order. */
     void committed(LogEntry entry);
 
+    /** Returns whether the store has room for more of the entries that a start has found. */
+    default boolean storeKeepsUp() {
+        return true;
+    }
+
     /**
      * This replica leads. It serves once the entry at {@code ballotStartLsn} is applied and while
      * it holds a lease.

@@ -690,9 +690,12 @@ public final class ReplicationGroup {
      */
     public long onTick(long nowNanos, boolean mayCampaign) {
         acceptor.trimTo(0); // What the port has held back.
+        if (acceptor.isPaced()) {
+            acceptor.deliver();
+        }
         long idleNanos = tick(nowNanos, mayCampaign);
         checkLeadership();
-        return idleNanos;
+        return acceptor.isPaced() ? 0 : idleNanos;
     }
 
     private long tick(long nowNanos, boolean mayCampaign) {

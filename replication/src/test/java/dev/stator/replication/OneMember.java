@@ -31,6 +31,7 @@ abstract class OneMember {
         long records;
         int snapshotsNeeded;
         boolean hasBacklog;
+        int storeTakes = Integer.MAX_VALUE;
         int removals;
         long removedAtLsn;
         long cutLsnMax = Long.MAX_VALUE;
@@ -121,6 +122,11 @@ abstract class OneMember {
         @Override
         public void committed(LogEntry entry) {
             committed.add(entry.lsn());
+        }
+
+        @Override
+        public boolean storeKeepsUp() {
+            return committed.size() < storeTakes;
         }
 
         @Override

@@ -29,6 +29,48 @@ class ReplicaStoreTest extends OneMember {
                 .matches(accepted -> accepted.flushedLsn() == 2);
     }
 
+    private void restartWithThreeUnapplied(int storeTakes) {
+        restartWith(new GroupRecord.Appended(accept(LED, 0, LED, 0, LED, LED, LED).entries()));
+        member.group.startFrom(0, Ballot.NONE, FIRST);
+        member.storeTakes = storeTakes;
+    }
+
+    @Test
+    void whatAStartFindsIsDeliveredAsTheStoreTakesIt() {
+        restartWithThreeUnapplied(1);
+        member.receive(B, accept(LED, 3, LED, 5, LED, LED));
+        assertThat(member.committed).containsExactly(1L);
+
+        member.storeTakes = 4;
+        assertThat(member.group.onTick(now, false)).isZero();
+        assertThat(member.committed).containsExactly(1L, 2L, 3L, 4L);
+
+        member.storeTakes = 5;
+        assertThat(member.group.onTick(now, false)).isPositive();
+        member.receive(B, accept(LED, 5, LED, 6, LED));
+        assertThat(member.committed).as("it has caught up").endsWith(5L, 6L);
+    }
+
+    @Test
+    void entriesThatWaitForALostStoreAreCutLikeOthers() {
+        restartWithThreeUnapplied(0);
+        member.receive(B, accept(LED, 3, LED, 2));
+        member.group.loseStore();
+        member.receive(B, new GroupMessage.Accept(LED, 3, LED, List.of(), 2, 2, 1));
+        member.receive(B, accept(LED, 3, LED, 3));
+        assertThat(member.group.baseLsn()).isEqualTo(2);
+        assertThat(member.committed).containsExactly(3L);
+    }
+
+    @Test
+    void aLeadersOwnEntriesNeverWaitForItsStore() {
+        restartWithThreeUnapplied(1);
+        member.receive(C, accept(new Ballot(2, C), 0, Ballot.NONE, 1, new Ballot(2, C)));
+        Ballot own = lead();
+        member.receive(B, confirmed(own, 2));
+        assertThat(member.committed).containsExactly(1L, 2L);
+    }
+
     /** The next start may find no store. */
     @Test
     void whereItsLogGoesOnAboveItsStoreTheRecordNamesTheMembersOfThatPlace() {

@@ -18,6 +18,7 @@ import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalRecovery;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class NodeStorage {
         this.shards = shards;
         this.onFailure = onFailure;
         this.logger = logger;
-        this.replay = new WalReplay(shards);
+        this.replay = new WalReplay(shards, plan.memory().heapBytes());
         this.events = new StorageEvents(shards, files.freeSpace(), stores.spool());
         this.store = stores.store();
         this.changes = stores.changes();
@@ -129,7 +130,12 @@ final class NodeStorage {
             return new UnkeptLog(plan.shards(), events);
         }
         tellEndsOfFiles();
-        SharedWal opened = files.openWal(plan.memory(), replay);
+        SharedWal opened;
+        try {
+            opened = files.openWal(plan.memory(), replay);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
         reportRecovery(opened.recovery());
         return new WalLoop(plan.name() + "-wal", opened, plan.shards(), events, onFailure);
     }

@@ -92,6 +92,7 @@ class NodeRuntimeTest {
             };
     private NodeRuntime node;
     private NodeId self;
+    private MemoryBudget memory = MEMORY;
 
     @BeforeEach
     void start() throws IOException {
@@ -119,7 +120,7 @@ class NodeRuntimeTest {
                         shards,
                         Timing.DEFAULT,
                         RouterCaches.ELSEWHERE,
-                        MEMORY),
+                        memory),
                 files,
                 transport,
                 loop -> new LoopThread("node-a-" + loop),
@@ -415,6 +416,33 @@ class NodeRuntimeTest {
                             .hasSize(98);
                 });
         node.close();
+    }
+
+    @Test
+    void logsThatFillTheHeapEndTheStartAndStayForALargerOne(@TempDir Path directory)
+            throws IOException {
+        Ballot led = new Ballot(1, self);
+        LogEntry entry = new LogEntry(1, led, LogEntry.Kind.COMMAND, new byte[2 << 20]);
+        ReplicaRecord hosted =
+                new ReplicaRecord.Hosted(
+                        new ReplicaDescriptor(new GroupId(7), 1, KeyRange.ALL, List.of()),
+                        new GroupRecord.Checkpoint(led, 0, Ballot.NONE, List.of(entry)));
+        try (NodeFiles files = NodeFiles.open(directory);
+                SharedWal wal = files.openWal(MEMORY, visitor(new TreeSet<>()))) {
+            wal.append(7, true, ReplicaRecordCodec.encode(hosted));
+            wal.sync();
+            files.markInitialized();
+        }
+
+        memory = new MemoryBudget(1L << 30, 8 << 20, 1);
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            assertThatThrownBy(() -> open(files))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll("a heap of 8 MiB", "STATOR_MEMORY");
+        }
+        memory = MEMORY;
+        open(NodeFiles.open(directory)).close();
+        assertThat(groupsInLog(directory)).contains(new GroupId(7));
     }
 
     @Test

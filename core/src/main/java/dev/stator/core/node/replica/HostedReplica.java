@@ -9,6 +9,7 @@ import dev.stator.core.node.log.Checkpoints;
 import dev.stator.core.node.log.LogBudget;
 import dev.stator.core.node.log.LogTickets;
 import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -351,6 +352,15 @@ public final class HostedReplica
         if (isUsable() && !host.holdsBack(this, entry)) {
             storage.apply(entry, UnaryOperator.identity());
         }
+    }
+
+    @Override
+    public boolean storeKeepsUp() {
+        boolean keepsUp = shard.port().storeKeepsUp();
+        if (!keepsUp) {
+            shard.port().hastenStore(Urgency.SOON);
+        }
+        return keepsUp;
     }
 
     @Override
