@@ -71,6 +71,10 @@ final class RocksSettings implements AutoCloseable {
     private static final int BLOCK_BYTES = 4 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int FORMAT_VERSION = 6;
+
+    /** The other keys of an index leave out what they share with the key before. */
+    private static final int INDEX_KEYS_PER_WHOLE_KEY = 16;
+
     private static final long POSITIONS_MEMTABLE_BYTES = 4 << 20;
 
     /** The last one holds for all further levels. */
@@ -96,7 +100,7 @@ final class RocksSettings implements AutoCloseable {
 
     /**
      * A smaller cache pins no lists of blocks: pinned blocks stay even if they exceed the cache,
-     * and the lists grow with the store and with the square of the keys' length.
+     * and the lists grow with the store.
      */
     private static final long PINNING_CACHE_BYTES_MIN = 128L << 20;
 
@@ -215,6 +219,7 @@ final class RocksSettings implements AutoCloseable {
                 .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setIndexBlockRestartInterval(INDEX_KEYS_PER_WHOLE_KEY)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(options.blockCacheBytes() >= PINNING_CACHE_BYTES_MIN)
                 .setBlockCache(own(cache(options.blockCacheBytes())))

@@ -330,6 +330,27 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Test
+    void whatALargeCachePinsOfLongKeysIsAThousandthOfTheFile() throws IOException {
+        RocksStoreOptions options = new RocksStoreOptions(128 << 20, SMALL.memtableBytes());
+        String prefix = "p".repeat(1_000);
+        int rows = 20_000;
+        try (PartitionStore large =
+                RocksPartitionStore.create(path().resolveSibling("large"), options)) {
+            StoreFile file = large.newFile();
+            for (int i = rows; i < 2 * rows; i++) {
+                file.append(List.of(new StoreWrite.Put(key(prefix + i), new byte[1_000])));
+            }
+            file.finish();
+            large.ingest(file);
+        }
+        try (PartitionStore large =
+                RocksPartitionStore.open(path().resolveSibling("large"), options)) {
+            assertThat(large.get(key(prefix + rows))).isNotNull();
+            assertThat(large.status().orElseThrow().cacheBytes()).isLessThan(rows * 2_000L / 1_000);
+        }
+    }
+
+    @Test
     void aViewIsScannedPastTheCache() throws IOException {
         store().write(List.of(new StoreBatch(1, 1, row("k"), List.of())));
         store().flush();
