@@ -48,7 +48,10 @@ public record ArchiveOrders(
     }
 
     /** The archivist has no use for any further copy of an entry up to this LSN. */
-    public record Reached(GroupId group, long lsn) {}
+    public record Reached(GroupId group, long lsn) {
+        /** In the place of an LSN: the group waits at a hole, so its copies are wanted now. */
+        public static final long HOLE = -1;
+    }
 
     /**
      * Asks for a base of the node's replica.

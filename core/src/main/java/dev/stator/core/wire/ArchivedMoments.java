@@ -19,7 +19,8 @@ import java.util.Set;
  * @param retentionMicros the time by which things expire, unless the wall clock is below it. No
  *     jump of the wall clock advances it
  * @param clockGaps the moments that are refused because of wrong clocks
- * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries
+ * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries,
+ *     or {@link ArchiveOrders.Reached#HOLE}
  */
 public record ArchivedMoments(
         Set<Pin> wholePins,

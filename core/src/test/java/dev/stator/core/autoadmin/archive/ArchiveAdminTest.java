@@ -27,10 +27,12 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableIdentity;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -131,6 +133,49 @@ class ArchiveAdminTest {
 
         assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
                 .containsExactly(new ArchiveOrders.Reached(GroupId.SYSTEM, 7));
+    }
+
+    @Test
+    void aNodeIsToldOfAHoleThatItsCopiesMayFill() {
+        world.offeredLevel = FeatureLevel.HELD_COPIES;
+        begin();
+        port(NODE_B).heldGroups = List.of(GroupId.SYSTEM);
+        store.reachedLsns = Map.of(GroupId.SYSTEM, ArchiveOrders.Reached.HOLE);
+        world.run(2_500);
+
+        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
+                .containsExactly(
+                        new ArchiveOrders.Reached(GroupId.SYSTEM, ArchiveOrders.Reached.HOLE));
+    }
+
+    @Test
+    void copiesOfIndexesAndCanariesAreDropped() {
+        world.offeredLevel = FeatureLevel.HELD_COPIES;
+        begin();
+        TableDescriptor music = wanted("music");
+        TableDescriptor indexed =
+                create(
+                        music.withSchema(
+                                music.schema()
+                                        .withGlobalIndexes(
+                                                List.of(SampleTables.wantedIndex("pk")))));
+        world.ask(
+                new AdminRequest.CreateTable(
+                        music.withIdentity(
+                                new TableIdentity(CanaryAccount.ID, "birds", TableId.NONE, 0))));
+        world.run(1_500);
+        TableDescriptor canaries =
+                world.store.table(CanaryAccount.ID, "birds").orElseThrow().table();
+        GroupId ofTable = new GroupId(indexed.partitions().getFirst().groupId());
+        GroupId ofIndex = new GroupId(indexed.allPartitions().getLast().groupId());
+        GroupId ofCanaries = new GroupId(canaries.partitions().getFirst().groupId());
+        port(NODE_B).heldGroups = List.of(ofTable, ofIndex, ofCanaries);
+        world.run(2_500);
+
+        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
+                .containsExactly(
+                        new ArchiveOrders.Reached(ofIndex, Long.MAX_VALUE),
+                        new ArchiveOrders.Reached(ofCanaries, Long.MAX_VALUE));
     }
 
     @Test
@@ -295,8 +340,7 @@ class ArchiveAdminTest {
         assertThat(port(NODE_B).orders.tables()).containsExactly(TableId.NONE, source);
     }
 
-    @Test
-    void aNodeIsNotRemovedWhileItCannotUpload() {
+    private ScriptedArchive drainDelta() {
         ClusterNode delta = new ClusterNode(new NodeId(0xD, 4), "a", "delta", "", false);
         world.start(delta.node());
         begin();
@@ -308,17 +352,37 @@ class ArchiveAdminTest {
                         Address.storage(NODE_A),
                         Address.admin(NODE_A),
                         new PushRoutes(List.of(system))));
-        port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "no route");
+        return port(delta.node());
+    }
+
+    @Test
+    void aDrainedNodeUploadsItsCopiesBeforeItIsRemoved() {
+        world.offeredLevel = FeatureLevel.HELD_COPIES;
+        ScriptedArchive delta = drainDelta();
+        delta.heldGroups = List.of(GroupId.SYSTEM);
+        delta.spool = new ArchiveReport.Spool(0, 0, 0, "no route");
+        world.run(2_500);
+
+        assertThat(delta.orders.folded()).isEmpty();
+        assertThat(port(NODE_B).orders.folded()).isPresent();
+        assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
+                .contains("changes that the archive lacks (no route)");
+    }
+
+    @Test
+    void aNodeIsNotRemovedWhileItCannotUpload() {
+        ScriptedArchive delta = drainDelta();
+        delta.spool = new ArchiveReport.Spool(1, 1, 0, "no route");
         world.run(1_200);
         assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
                 .contains("changes that the archive lacks (no route)");
 
-        port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "");
+        delta.spool = new ArchiveReport.Spool(1, 1, 0, "");
         world.run(1_200);
-        long demand = port(delta.node()).orders.demand();
+        long demand = delta.orders.demand();
         assertThat(world.ask(new AdminRequest.RemoveNode("delta")))
                 .isInstanceOf(AdminResponse.Nodes.class);
-        assertThat(port(delta.node()).orders.demand()).isNotEqualTo(demand);
+        assertThat(delta.orders.demand()).isNotEqualTo(demand);
     }
 
     @Test

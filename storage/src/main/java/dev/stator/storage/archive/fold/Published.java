@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
+import dev.stator.core.wire.ArchiveOrders.Reached;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
@@ -11,6 +12,7 @@ import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Chain;
 import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.TableHistory;
@@ -54,7 +56,10 @@ final class Published {
             table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
             clockGaps.put(table.id(), table.clocks().gaps());
-            table.chains().forEach(chain -> reachedLsns.put(chain.group(), chain.reachedLsn()));
+            for (Chain chain : table.chains()) {
+                reachedLsns.put(
+                        chain.group(), chain.stopsAtHole() ? Reached.HOLE : chain.reachedLsn());
+            }
             Losses lost = new Losses(manifest, table);
             losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
             lost.ofPins()

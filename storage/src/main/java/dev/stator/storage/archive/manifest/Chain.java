@@ -48,6 +48,12 @@ public record Chain(
         return span == null && bases.isEmpty() && floorMin >= Rank.ofBase(highestLsn);
     }
 
+    /** Returns whether the chain has begun, and knows of entries that it cannot reach. */
+    public boolean stopsAtHole() {
+        return (span != null || reachedLsn > 0)
+                && (!ahead.isEmpty() || (!marks.isEmpty() && marks.getLast().lsn() > reachedLsn));
+    }
+
     /** Consecutive entries, both ends included. */
     public record Stretch(long firstLsn, long lastLsn) {}
 

@@ -166,7 +166,6 @@ public final class BlockSeal {
     }
 
     private static boolean decompress(ByteBuffer from, byte[] to) {
-
         try (Compressor compressor = Compressor.borrow()) {
             return to.length == compressor.decompress(from, to);
         } catch (ZstdException _) {

@@ -25,6 +25,8 @@ import java.util.TreeSet;
  *   <li>A published manifest has the entries. Only their digest is uploaded.
  *   <li>The node is about to upload a record of the group. The copies go first, so a new leader's
  *       mark never waits for what the old one has failed to upload.
+ *   <li>A published manifest has a hole in the group's log. The copies are uploaded, since windows
+ *       and backups wait for them.
  *   <li>The file's time is over, the spool needs its room, or the orders forbid holding. The copies
  *       are uploaded.
  * </ul>
@@ -116,10 +118,15 @@ final class HeldCopies {
         return List.copyOf(all);
     }
 
-    /** Replaces the copies that the archivist would discard by their digests. */
-    void dropFolded() throws IOException {
+    private Map<GroupId, Long> reached() {
         Map<GroupId, Long> reached = new HashMap<>();
         folded.ifPresent(told -> told.groups().forEach(it -> reached.put(it.group(), it.lsn())));
+        return reached;
+    }
+
+    /** Replaces the copies that the archivist would discard by their digests. */
+    void dropFolded() throws IOException {
+        Map<GroupId, Long> reached = reached();
         for (Held held : files) {
             for (GroupId group : List.copyOf(held.stretches.keySet())) {
                 long lsn = reached.getOrDefault(group, 0L);
@@ -145,10 +152,13 @@ final class HeldCopies {
      */
     Optional<Due> due(long nowNanos, Set<GroupId> ledGroups) {
         boolean mayHold = areAllowed() && !spool.holdsTooMuch();
+        Map<GroupId, Long> reached = reached();
         for (Held held : files) {
             Set<GroupId> due = new TreeSet<>(held.stretches.keySet());
             if (mayHold && nowNanos - held.dueNanos < 0) {
-                due.retainAll(ledGroups);
+                due.removeIf(group ->
+                        !ledGroups.contains(group)
+                                && reached.getOrDefault(group, 0L) != ArchiveOrders.Reached.HOLE);
             }
             if (!due.isEmpty()) {
                 return Optional.of(new Due(held, due));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveOrders.Reached;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
@@ -78,6 +79,29 @@ class ArchivistTest {
         assertThatThrownBy(() -> log.textsAt(before + 1))
                 .isInstanceOfSatisfying(
                         NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
+    }
+
+    @Test
+    void aHoleIsToldAtOnceSoThatFollowersFillIt() {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry belowMark = log.put(1, "b");
+        archive.upload(0, log.mark());
+        assertThat(archive.drain().moments().reachedLsns()).containsEntry(log.group, Reached.HOLE);
+
+        archive.upload(1, belowMark);
+        assertThat(archive.drain().moments().reachedLsns()).containsEntry(log.group, log.lsn);
+
+        log.lsn++;
+        archive.upload(0, log.put(1, "c"));
+        assertThat(archive.drain().moments().reachedLsns()).containsEntry(log.group, Reached.HOLE);
+    }
+
+    @Test
+    void aGroupThatWaitsForItsParentOrFirstBaseHasNoHole() {
+        log.lsn = 7;
+        archive.upload(0, log.put(1, "a"), log.mark());
+
+        assertThat(archive.drain().moments().reachedLsns()).containsEntry(log.group, 0L);
     }
 
     @Test

@@ -47,6 +47,18 @@ class BlockSealTest {
     }
 
     @Test
+    void noBlockDependsOnAnEarlierOneOrItsFailure() throws IOException {
+        byte[] sealed = BlockSeal.PLAIN.seal(NAME, 5, TEXT);
+        byte[] cut = withChecksum(Arrays.copyOf(sealed, sealed.length - 3), NAME, 5);
+        for (int i = 0; i < 4; i++) {
+            assertDamaged(BlockSeal.PLAIN, NAME, 5, cut);
+            assertThat(BlockSeal.PLAIN.quick().seal(NAME, 5, new byte[70_000])).isNotEmpty();
+            assertThat(BlockSeal.PLAIN.open(NAME, 5, sealed, MAX)).isEqualTo(TEXT);
+            assertThat(BlockSeal.PLAIN.seal(NAME, 5, TEXT)).isEqualTo(sealed);
+        }
+    }
+
+    @Test
     void onlyAKeyHidesTheContent() {
         assertThat(BlockSeal.PLAIN.seal(NAME, 0, TEXT)).asString(ISO_8859_1).contains("secret");
         assertThat(KEYED.seal(NAME, 0, TEXT)).asString(ISO_8859_1).doesNotContain("secret");

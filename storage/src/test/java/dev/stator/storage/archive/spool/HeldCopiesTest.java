@@ -70,6 +70,14 @@ class HeldCopiesTest extends SpoolFixture {
     }
 
     @Test
+    void theyAreUploadedAtOnceWhenTheManifestHasAHole() throws IOException {
+        foldedUpTo(Reached.HOLE);
+
+        assertThat(uploadedLsns()).isEqualTo(lsns(1, 10));
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
     void aNewLeaderUploadsThemBeforeItsMark() throws IOException {
         give(5);
         leads = true;
