@@ -527,7 +527,12 @@ public final class Inventory {
     /** Damage may have taken the records of the last tables, which the plan then cannot name. */
     private List<String> damage(List<TableRecord> newest) {
         List<String> damage = new ArrayList<>(view.damage());
-        Set<TableId> named = newest.stream().map(TableRecord::id).collect(Collectors.toSet());
+        Set<TableId> named = new HashSet<>();
+        for (TableRecord record : newest) {
+            named.add(record.id());
+            // Log objects have the entries of a global index as those of a table.
+            record.table().schema().globalIndexes().forEach(it -> named.add(it.placement().id()));
+        }
         long nameless =
                 histories.values().stream()
                         .filter(table -> Place.isLiveTable(table) && !named.contains(table.id()))

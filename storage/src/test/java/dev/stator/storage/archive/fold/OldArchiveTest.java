@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
@@ -14,19 +15,27 @@ import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.Contents;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
+import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexKeySchema;
+import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableDescriptorCodec;
+import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
+import dev.stator.model.table.Throughput;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.ResumingCursor;
 import dev.stator.storage.archive.log.LogObjectName;
@@ -356,15 +365,53 @@ class OldArchiveTest {
                 .hasMessageContaining("choose one with --cluster");
     }
 
+    private TableDescriptor descriptorOfSongs() {
+        return new TableDescriptor(
+                new TableIdentity("123456789012", "songs", songs.table, 0),
+                TableStatus.ACTIVE,
+                TableSchema.of(KeySchema.of(new KeyAttribute("p", ScalarType.S))),
+                TableSettings.of(TableSettings.Billing.onDemand(0)),
+                List.of());
+    }
+
+    /** Archives the record of the table, with one global index. */
+    private void recordWithIndex(TableId id) {
+        TableDescriptor table = descriptorOfSongs();
+        SecondaryIndex.Global index =
+                new SecondaryIndex.Global(
+                                "byKey",
+                                new IndexKeySchema(List.of(table.key().partitionKey()), List.of()),
+                                new IndexProjection(ProjectionType.ALL, List.of()),
+                                SecondaryIndex.State.ACTIVE,
+                                Throughput.provisioned(5, 5))
+                        .withPlacement(new SecondaryIndex.Placement(id, List.of()));
+        table = table.withSchema(table.schema().withGlobalIndexes(List.of(index)));
+        var attributes = new LinkedHashMap<>(TableDescriptorCodec.toItem(table).attributes());
+        attributes.put("RecordVersion", new AttributeValue.N(DecimalNumber.of(1)));
+        archiveRecord(SystemItems.tableKey("123456789012/songs"), new Item(attributes));
+    }
+
+    @Test
+    void aGlobalIndexIsNoTableWhoseNameIsLost() throws IOException {
+        fold(1, "one");
+        recordWithIndex(new TableId(2));
+        upload(new OneGroup(archive, 2), 1, "of the index");
+        upload(new OneGroup(archive, 3), 1, "of a new table");
+        upload(songs, 2, "two");
+        alter(names("/logs/").getLast());
+
+        try (OldArchive old = open()) {
+            var plan =
+                    new Inventory(read(old), MEMORY_BYTES, Map.of())
+                            .plan(Optional.empty(), List.of());
+
+            assertThat(plan.summary().damage()).last().asString().endsWith("names are lost: 1");
+        }
+    }
+
     /** Archives the record of a backup that is being created. */
     private void recordCreating(long epoch, long micros) {
-        TableDescriptor table =
-                new TableDescriptor(
-                        new TableIdentity("123456789012", "songs", songs.table, 0),
-                        TableStatus.ACTIVE,
-                        TableSchema.of(KeySchema.of(new KeyAttribute("p", ScalarType.S))),
-                        TableSettings.of(TableSettings.Billing.onDemand(0)),
-                        List.of());
+        TableDescriptor table = descriptorOfSongs();
         BinaryWriter out = new BinaryWriter();
         BackupCodec.writeBackup(
                 out,
@@ -380,11 +427,16 @@ class OldArchiveTest {
         Item item =
                 new Item(
                         new LinkedHashMap<>(Map.of("Backup", new AttributeValue.B(out.toBytes()))));
+        archiveRecord(
+                PlacementKey.of(new AttributeValue.S("backup"), new AttributeValue.S("nightly")),
+                item);
+    }
+
+    private void archiveRecord(PlacementKey key, Item item) {
         OneGroup system = new OneGroup(archive, 0);
         var version =
                 new ArchiveRecord.Version(
-                        PlacementKey.of(
-                                new AttributeValue.S("backup"), new AttributeValue.S("nightly")),
+                        key,
                         archive.nowMicros,
                         Bytes.wrap(StoredItem.of(item, archive.nowMicros, 1).bytes()));
         archive.nowMicros += TestArchive.SECOND;
