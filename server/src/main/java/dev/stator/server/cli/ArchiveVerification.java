@@ -38,10 +38,6 @@ import java.util.concurrent.TimeUnit;
  * cluster, and the archive's own cluster may be running.
  */
 final class ArchiveVerification {
-
-    /** A healthy cluster's archive is at most so far behind. */
-    private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
-
     private static final String ROW = "%-9s %-12s  %s";
 
     private final Console console;
@@ -114,11 +110,11 @@ final class ArchiveVerification {
                 case OldTable(var _, TableRecord record) -> {
                     isSound &= reportLosses(entry, inventory.lossesOf(record));
                     Moments moments = inventory.momentsOf(record);
-                    if (entry.state() == State.LEFT_OUT) {
-                        state = "left out";
-                    } else if (!moments.isEmpty()
-                            && moments.latestMillis() + LAG_MILLIS_MAX < summary.writtenMillis()) {
+                    if (inventory.isBehind(record)
+                            && (entry.state() != State.LOST || !moments.isEmpty())) {
                         state = "behind";
+                    } else if (entry.state() == State.LEFT_OUT) {
+                        state = "left out";
                     }
                     what =
                             "table %s: %s"

@@ -63,6 +63,9 @@ import org.jspecify.annotations.Nullable;
  * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
  */
 public final class Inventory {
+    /** A healthy cluster's archive is at most so far behind. */
+    private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
+
     /** A plan has at most so many tables and backups. */
     private static final int ENTRIES_MAX = 100_000;
 
@@ -106,6 +109,19 @@ public final class Inventory {
     /** Returns the moments to which a table can be restored. */
     public Moments momentsOf(TableRecord record) {
         return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
+    }
+
+    /**
+     * Returns whether the archive has lacked a table's writes for longer than a healthy one does.
+     * That includes a table which has never got a moment.
+     */
+    public boolean isBehind(TableRecord record) {
+        if (whyClosed(record).isPresent() || record.status() == TableStatus.CREATING) {
+            return false;
+        }
+        Moments moments = momentsOf(record);
+        long reached = moments.isEmpty() ? sinceMillis(record.table()) : moments.latestMillis();
+        return reached + LAG_MILLIS_MAX < view.writtenMillis();
     }
 
     /**

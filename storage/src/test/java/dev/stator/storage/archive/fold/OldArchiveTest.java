@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.records.SystemItems;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
@@ -365,9 +366,9 @@ class OldArchiveTest {
                 .hasMessageContaining("choose one with --cluster");
     }
 
-    private TableDescriptor descriptorOfSongs() {
+    private TableDescriptor descriptorOfSongs(long createdMillis) {
         return new TableDescriptor(
-                new TableIdentity("123456789012", "songs", songs.table, 0),
+                new TableIdentity("123456789012", "songs", songs.table, createdMillis),
                 TableStatus.ACTIVE,
                 TableSchema.of(KeySchema.of(new KeyAttribute("p", ScalarType.S))),
                 TableSettings.of(TableSettings.Billing.onDemand(0)),
@@ -376,7 +377,7 @@ class OldArchiveTest {
 
     /** Archives the record of the table, with one global index. */
     private void recordWithIndex(TableId id) {
-        TableDescriptor table = descriptorOfSongs();
+        TableDescriptor table = descriptorOfSongs(0);
         SecondaryIndex.Global index =
                 new SecondaryIndex.Global(
                                 "byKey",
@@ -385,7 +386,10 @@ class OldArchiveTest {
                                 SecondaryIndex.State.ACTIVE,
                                 Throughput.provisioned(5, 5))
                         .withPlacement(new SecondaryIndex.Placement(id, List.of()));
-        table = table.withSchema(table.schema().withGlobalIndexes(List.of(index)));
+        recordTable(table.withSchema(table.schema().withGlobalIndexes(List.of(index))));
+    }
+
+    private void recordTable(TableDescriptor table) {
         var attributes = new LinkedHashMap<>(TableDescriptorCodec.toItem(table).attributes());
         attributes.put("RecordVersion", new AttributeValue.N(DecimalNumber.of(1)));
         archiveRecord(SystemItems.tableKey("123456789012/songs"), new Item(attributes));
@@ -409,9 +413,25 @@ class OldArchiveTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"240, false", "360, true"})
+    void aTableThatNeverGetsAMomentFallsBehind(int seconds, boolean isBehind) throws IOException {
+        fold(1, "before the table was open");
+        archive.nowMicros += TestArchive.SECOND;
+        TableDescriptor table = descriptorOfSongs(archive.nowMicros / 1_000);
+        archive.nowMicros += seconds * TestArchive.SECOND;
+        recordTable(table);
+
+        try (OldArchive old = open()) {
+            Inventory inventory = new Inventory(read(old), MEMORY_BYTES, Map.of());
+
+            assertThat(inventory.isBehind(TableRecord.created(table, null))).isEqualTo(isBehind);
+        }
+    }
+
     /** Archives the record of a backup that is being created. */
     private void recordCreating(long epoch, long micros) {
-        TableDescriptor table = descriptorOfSongs();
+        TableDescriptor table = descriptorOfSongs(0);
         BinaryWriter out = new BinaryWriter();
         BackupCodec.writeBackup(
                 out,
