@@ -5,13 +5,13 @@ import dev.stator.core.format.ArchiveRecord.Digest;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.log.Digests;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,10 @@ final class EntryDigests {
 
     private final long bytesMax;
     private final Map<GroupId, NavigableMap<Long, Chunk>> byGroup = new HashMap<>();
-    private final Deque<Chunk> byAge = new ArrayDeque<>();
+
+    /** By the age of their newest entries, whose copies are the ones still to come. */
+    private final SequencedSet<Chunk> byAge = new LinkedHashSet<>();
+
     private long sizeBytes;
 
     EntryDigests(long bytesMax) {
@@ -77,7 +80,6 @@ final class EntryDigests {
                 || !chunk.range.equals(range)) {
             chunk = new Chunk(entry.group(), entry.lsn(), range);
             byGroup.computeIfAbsent(entry.group(), _ -> new TreeMap<>()).put(entry.lsn(), chunk);
-            byAge.add(chunk);
             sizeBytes += chunk.sizeBytes();
         }
         if (chunk.count == chunk.entries.length) {
@@ -85,7 +87,8 @@ final class EntryDigests {
             chunk.entries = Arrays.copyOf(chunk.entries, 2 * chunk.count);
         }
         chunk.entries[chunk.count++] = Digests.of(entry);
-        while (sizeBytes > bytesMax) {
+        byAge.addLast(chunk);
+        while (sizeBytes > bytesMax && byAge.size() > 1) {
             Chunk oldest = byAge.removeFirst();
             sizeBytes -= oldest.sizeBytes();
             byGroup.computeIfPresent(

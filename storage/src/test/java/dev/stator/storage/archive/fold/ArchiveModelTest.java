@@ -69,6 +69,11 @@ class ArchiveModelTest {
         new History(1232016332404932307L).run();
     }
 
+    @Test
+    void theDigestOfAnEntryThatWasJustFoldedIsTheLastToGiveWay() throws IOException {
+        new History(1384679400355139289L).run();
+    }
+
     private record Deposed(Archivist archivist, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archivist merges and deletes. */
