@@ -428,7 +428,14 @@ class StoreLoopTest {
 
     private static StoreBatch row(long lsn, int key, byte[] value) {
         return new StoreBatch(
-                GROUP, lsn, List.of(new StoreWrite.Put(new byte[] {(byte) key}, value)), List.of());
+                GROUP,
+                lsn,
+                new byte[0],
+                List.of(new StoreWrite.Put(new byte[] {(byte) key}, value)),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                value.length);
     }
 
     private void awaitNews(String told) {
@@ -487,7 +494,7 @@ class StoreLoopTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"26, 26", "48, 1"})
+    @CsvSource({"26, 26", "28, 1"})
     void eitherWhatIsWrittenOrWhatTheLogHoldsBringsOneFlushAbout(int mebibytes, int keys)
             throws Exception {
         SlowDisk other = new SlowDisk();
