@@ -113,16 +113,23 @@ final class ClaimChecker {
         }
         for (Moment moment : promises.moments) {
             Optional<String> failure = failureOf(moment);
+            if (failure.isPresent() && !tenureOf(api.archive()).equals(tenureOf(listing))) {
+                // A new tenure withholds a damaged earlier epoch until its own check has ended.
+                listing = api.archive();
+                losses = api.losses();
+                failure = failureOf(moment);
+            }
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
             boolean mayBeRefused = promises.mayBeRefused(moment, api.nowMillis());
+            boolean isReported = moment.isAmong(losses);
             failure.filter(why -> !(mayBeRefused && why.contains("clock was wrong")))
-                    .ifPresent(why ->
-                            lost.add(
-                                    reported(moment + " is lost: " + why, moment.isAmong(losses))));
+                    .ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
         }
-        promises.tables.forEach(table -> checkWindow(table, listing));
+        for (Table table : promises.tables) {
+            checkWindow(table, listing);
+        }
         return lost;
     }
 
