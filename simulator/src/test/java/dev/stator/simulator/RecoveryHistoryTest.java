@@ -82,6 +82,13 @@ class RecoveryHistoryTest {
     }
 
     @Test
+    void aNewEpochSoonAfterACorrectionGivesNoMomentBeforeItsBeginning() {
+        assertThat(run(3_000_283, RunOptions.DEFAULT.withStrikes(2)).violations())
+                .as("./stator-simulator --seed 3000283")
+                .isEmpty();
+    }
+
+    @Test
     void oneSeedIsOneHistory() {
         long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
         RunOptions options = RunOptions.DEFAULT.withStrikes(1);

@@ -22,6 +22,11 @@ public record ClockReadings(
     private static final long SKEW_MILLIS = 1_000;
 
     /**
+     * A clock that was taken for corrected may have been behind, if it is seen no longer than this.
+     */
+    private static final long TRIAL_MILLIS = 600_000;
+
+    /**
      * @param reachedMillis the latest time of the earlier epochs
      * @param gapEndMillis the end of the last gap that wrong clocks have left in the present epoch
      */
@@ -30,8 +35,11 @@ public record ClockReadings(
         long highest = Math.max(wallMillis, Math.max(highestMillis, reachedMillis));
         boolean doubts = Math.max(highest - SKEW_MILLIS, gapEndMillis) > wallMillis;
         long untilMillis = Math.max(doubtedMillis, doubts ? 0 : gapEndMillis);
+        boolean isOnTrial = doubtedMillis > 0 && lastMillis - doubtedMillis < TRIAL_MILLIS;
         boolean endsNow =
-                (doubts ? beginsEpoch : isInDoubt) || (isBelow(lastMillis) && !isBelow(wallMillis));
+                (doubts ? beginsEpoch : isInDoubt)
+                        || (beginsEpoch && isOnTrial)
+                        || (isBelow(lastMillis) && !isBelow(wallMillis));
         return new ClockReadings(
                 wallMillis,
                 highest,
