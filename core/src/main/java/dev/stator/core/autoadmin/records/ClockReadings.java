@@ -21,9 +21,7 @@ public record ClockReadings(
     /** The right clocks of two nodes differ by no more. */
     private static final long SKEW_MILLIS = 1_000;
 
-    /**
-     * A clock that was taken for corrected may have been behind, if it is seen no longer than this.
-     */
+    /** For so long after a doubt ends, a clock that seems corrected may be behind instead. */
     private static final long TRIAL_MILLIS = 600_000;
 
     /**
