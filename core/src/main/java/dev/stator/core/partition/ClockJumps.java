@@ -8,10 +8,12 @@ import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Notices when a node's wall clock jumps against the monotonic clock. The node cannot know whether
- * the clock was right before the jump or after it, so it doubts the moments between.
+ * the clock was right before the jump or after it, so it doubts the moments between. Likewise it
+ * doubts those between its own clock and the median of all nodes.
  */
 public final class ClockJumps {
     /** How long a jump is remembered, and how far back a correction of unknown cause is doubted. */
@@ -27,11 +29,15 @@ public final class ClockJumps {
      */
     private static final long DEPOSED_MICROS = TimeUnit.SECONDS.toMicros(15);
 
+    /** A leader whose clock the others have left notices that within this time. */
+    private static final long NOTICED_MICROS = TimeUnit.SECONDS.toMicros(5);
+
     /** Marks tell of a correction for so long. */
     private static final long TOLD_MICROS = 2 * SHORT_JUMP_MICROS;
 
     private final LongSupplier wallMicros;
     private final LongSupplier monotonicMicros;
+    private final Supplier<ClockDispute> dispute;
     private final long startedMicros;
     private final long waitMicros;
 
@@ -59,11 +65,13 @@ public final class ClockJumps {
     public ClockJumps(
             LongSupplier wallMicros,
             LongSupplier monotonicMicros,
+            Supplier<ClockDispute> dispute,
             long settleLagMicros,
             ClockState past) {
         waitMicros = Math.min(settleLagMicros, DEPOSED_MICROS);
         this.wallMicros = wallMicros;
         this.monotonicMicros = monotonicMicros;
+        this.dispute = dispute;
         lastMicros = past.lastMicros();
         offsetMicros = past.offsetMicros();
         aheadMicros = past.aheadMicros();
@@ -155,6 +163,32 @@ public final class ClockJumps {
         if (nowMicros != lastMicros) {
             read(0);
         }
+        Doubt own = doubtOfJumps();
+        if (lastMicros - landedMicros < waitMicros) {
+            // The comparison with the others lags behind, and the clock may have been right before.
+            boolean isShortAhead = jumpMicros > 0 && jumpMicros <= SHORT_JUMP_MICROS;
+            return isShortAhead ? own.and(offBy(jumpMicros)) : own;
+        }
+        ClockDispute last = shortDispute();
+        if (!last.lasts()) {
+            return own;
+        }
+        return own.isSkipped() ? offBy(last.offMicros()) : own.and(offBy(last.offMicros()));
+    }
+
+    /** Marks show a larger difference by themselves. */
+    private ClockDispute shortDispute() {
+        ClockDispute last = dispute.get();
+        return Math.abs(last.offMicros()) <= Dating.CORRECTION_MICROS_MAX
+                ? last
+                : ClockDispute.NONE;
+    }
+
+    private Doubt offBy(long micros) {
+        return new Doubt(lastMicros - Math.max(0, micros), lastMicros - Math.min(0, micros), false);
+    }
+
+    private Doubt doubtOfJumps() {
         long ageMicros = lastMicros - landedMicros;
         if (Math.abs(aheadMicros) <= TOLERANCE_MICROS || ageMicros >= MEMORY_MICROS) {
             return Doubt.NONE;
@@ -164,10 +198,7 @@ public final class ClockJumps {
         }
         long offMicros = Math.abs(aheadMicros) <= SHORT_JUMP_MICROS ? aheadMicros : jumpMicros;
         return ageMicros < SHORT_JUMP_MICROS && Math.abs(offMicros) <= SHORT_JUMP_MICROS
-                ? new Doubt(
-                        lastMicros - Math.max(0, offMicros),
-                        lastMicros - Math.min(0, offMicros),
-                        false)
+                ? offBy(offMicros)
                 : Doubt.NONE;
     }
 
@@ -180,7 +211,7 @@ public final class ClockJumps {
         var _ = doubtAt(nowMicros);
         leads();
         boolean isRecent = lastMicros - landedMicros < TOLD_MICROS;
-        return Math.max(nowMicros, isRecent ? corrected.toMicros() : 0);
+        return Math.max(nowMicros, told(isRecent).toMicros());
     }
 
     /** Tells that the node leads. From here on marks tell of a correction from before the start. */
@@ -196,6 +227,34 @@ public final class ClockJumps {
      */
     Doubt corrected() {
         long ageMicros = lastMicros - landedMicros;
-        return ageMicros >= waitMicros && ageMicros < TOLD_MICROS ? corrected : Doubt.NONE;
+        return told(ageMicros >= waitMicros && ageMicros < TOLD_MICROS);
+    }
+
+    /**
+     * Adds the time in which the others were ahead of this clock, if they have just been set back.
+     */
+    private Doubt told(boolean isOwnDue) {
+        Doubt doubt = isOwnDue ? corrected : Doubt.NONE;
+        ClockDispute last = shortDispute();
+        boolean hasCaughtUp = jumpMicros > 0 && landedMicros > last.endedMicros() - DEPOSED_MICROS;
+        if (!last.lasts()
+                && last.offMicros() < 0
+                && !hasCaughtUp
+                && lastMicros - last.endedMicros() < TOLD_MICROS) {
+            // A node that was corrected before the others has led nothing since, and so has told
+            // nobody.
+            doubt =
+                    new Doubt(last.beganMicros(), last.endedMicros() - last.offMicros(), false)
+                            .and(
+                                    landedMicros > last.beganMicros() - DEPOSED_MICROS
+                                            ? corrected
+                                            : doubt);
+        }
+        return doubt.isEmpty()
+                ? doubt
+                : new Doubt(
+                        doubt.fromMicros(),
+                        doubt.toMicros() + Math.min(waitMicros, NOTICED_MICROS),
+                        false);
     }
 }

@@ -33,13 +33,22 @@ class DatingTest {
     private final LeaderFixture leader = new LeaderFixture();
     private final ScriptedHost host = leader.host;
     private long rightMicros = START;
+    private ClockDispute dispute = ClockDispute.NONE;
 
     @BeforeEach
     void setClock() {
         pass(0, 0);
+        start(0, ClockState.NONE);
+    }
+
+    private void start(long settleLagMicros, ClockState past) {
         host.clockJumps =
                 new ClockJumps(
-                        () -> host.wallClockMillis * 1000, () -> rightMicros, 0, ClockState.NONE);
+                        () -> host.wallClockMillis * 1000,
+                        () -> rightMicros,
+                        () -> dispute,
+                        settleLagMicros,
+                        past);
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -151,12 +160,7 @@ class DatingTest {
 
     @Test
     void aNodeOfAClusterDoubtsThePastOnlyIfItGoesOnLeading() {
-        host.clockJumps =
-                new ClockJumps(
-                        () -> host.wallClockMillis * 1000,
-                        () -> rightMicros,
-                        60 * SECOND,
-                        ClockState.NONE);
+        start(60 * SECOND, ClockState.NONE);
         leader.call(put("a", 1));
         pass(10 * SECOND, -3 * SECOND);
         assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
@@ -164,12 +168,73 @@ class DatingTest {
         assertThat(leader.partition.datingOfMark(START).doubt().isEmpty()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {2 * SECOND, -2 * SECOND})
+    void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfTheOnlyOtherNode(long offMicros) {
+        dispute = dispute.goesOn(offMicros, START);
+        long other = START - offMicros;
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(new Doubt(Math.min(START, other), Math.max(START, other), false));
+        dispute = ClockDispute.NONE;
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @Test
+    void aComparisonFromBeforeAJumpBackDoubtsNothing() {
+        start(60 * SECOND, ClockState.NONE);
+        pass(SECOND, 600 * SECOND);
+        leader.call(put("a", 1));
+        dispute = dispute.goesOn(600 * SECOND, START);
+        pass(SECOND, 0);
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @Test
+    void aJumpAheadIsDoubtedAlsoIfItUndoesAnEarlierJump() {
+        start(60 * SECOND, ClockState.NONE);
+        pass(SECOND, -3 * SECOND);
+        leader.call(put("a", 1));
+        pass(600 * SECOND, 0);
+        assertThat(datingOf(put("b", 1)).doubt())
+                .isEqualTo(new Doubt(rightMicros - 3 * SECOND, rightMicros, false));
+    }
+
+    /** The clock of this node ends so far ahead of that of the test, as do the others. */
+    private Doubt doubtAfterADisputeOfTenMinutes(long firstAheadMicros, long lastAheadMicros) {
+        start(60 * SECOND, ClockState.NONE);
+        pass(10 * SECOND, firstAheadMicros);
+        leader.call(put("a", 1));
+        leader.partition.stopLeading();
+        dispute = dispute.goesOn(-3 * SECOND, rightMicros + firstAheadMicros);
+        pass(600 * SECOND, lastAheadMicros);
+        dispute = dispute.endedAt(rightMicros + lastAheadMicros);
+        leader.lead();
+        pass(30 * SECOND, lastAheadMicros);
+        return leader.partition.datingOfMark(START).doubt();
+    }
+
+    @Test
+    void aNodeDoubtsTheTimeInWhichTheOthersWereAheadOnceTheyAreSetBack() {
+        assertThat(doubtAfterADisputeOfTenMinutes(0, 0))
+                .isEqualTo(new Doubt(START + 10 * SECOND, START + 618 * SECOND, false));
+    }
+
+    @Test
+    void aNodeThatWasCorrectedFirstTellsOfItOnceTheOthersHaveFollowed() {
+        assertThat(doubtAfterADisputeOfTenMinutes(-3 * SECOND, -3 * SECOND))
+                .isEqualTo(new Doubt(START - 3 * SECOND, START + 615 * SECOND, false));
+    }
+
+    @Test
+    void aNodeThatWasBehindAloneDoubtsNoWriteOfTheOthers() {
+        assertThat(doubtAfterADisputeOfTenMinutes(0, 3 * SECOND)).isEqualTo(Doubt.NONE);
+    }
+
     private void restart(long downMicros, long aheadMicros, UnaryOperator<ClockState> kept) {
         ClockState past = kept.apply(Objects.requireNonNull(host.clockJumps).state());
         leader.partition.stopLeading();
         pass(downMicros, aheadMicros);
-        host.clockJumps =
-                new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 0, past);
+        start(0, past);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ArchiveReport;
@@ -520,6 +521,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public boolean mayLead() {
         return plan.news().mayLead();
+    }
+
+    @Override
+    public ClockDispute clockDispute() {
+        return plan.news().clockDispute();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.stator.server.process;
 
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -448,6 +449,11 @@ final class NodeProcess implements RunningServer {
         @Override
         public boolean mayLead() {
             return clocks.isRight();
+        }
+
+        @Override
+        public ClockDispute clockDispute() {
+            return clocks.dispute();
         }
 
         @Override

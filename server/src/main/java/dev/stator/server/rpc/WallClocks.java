@@ -1,5 +1,6 @@
 package dev.stator.server.rpc;
 
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -28,6 +29,9 @@ public final class WallClocks {
     /** From the clocks in the middle. */
     static final long OFF_MILLIS_MAX = 500;
 
+    /** A clock that moves by more between two words was set. */
+    private static final long SLEWED_MICROS_MAX = 250_000;
+
     /** Of so many words, and of so many answers, the one counts that was held up least. */
     private static final int WORDS = 5;
 
@@ -37,6 +41,10 @@ public final class WallClocks {
     private final LongSupplier nanos;
     private final Map<NodeId, Words> heard = new HashMap<>();
     private volatile long offMillis;
+    private volatile ClockDispute dispute = ClockDispute.NONE;
+
+    /** Whether most clocks have been against this one in the present dispute. */
+    private boolean wasOutvoted;
 
     /** The last differences between the clock of a sender and that of a receiver. */
     private static final class Leads {
@@ -128,7 +136,9 @@ public final class WallClocks {
         long now = nanos.getAsLong();
         heard.values().removeIf(words -> now - words.lastNanos >= FORGOTTEN_NANOS);
         boolean wasRight = isRight();
-        offMillis = heard.size() < 2 ? 0 : -middle();
+        long[] middle = middle();
+        offMillis = heard.size() < 2 ? 0 : -middle[0];
+        judgeDispute(-middle[1]);
         if (wasRight && !isRight()) {
             LOG.error(
                     "the wall clock of this node is {} ms off those of the others: it leads nothing until that is right (NTP?)",
@@ -138,8 +148,21 @@ public final class WallClocks {
         }
     }
 
-    /** Of all clocks, this one included; of two in the middle the one that is nearer. */
-    private long middle() {
+    private void judgeDispute(long millis) {
+        long micros = TimeUnit.MILLISECONDS.toMicros(millis);
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(wallMillis.getAsLong());
+        if (Math.abs(millis) > OFF_MILLIS_MAX) {
+            dispute = dispute.goesOn(micros, nowMicros);
+            wasOutvoted |= !isRight();
+        } else if (dispute.lasts()) {
+            boolean wasSet = Math.abs(dispute.offMicros() - micros) > SLEWED_MICROS_MAX;
+            dispute = wasOutvoted && wasSet ? dispute.endedAt(nowMicros) : ClockDispute.NONE;
+            wasOutvoted = false;
+        }
+    }
+
+    /** The two in the middle of all clocks, this one included, with the nearer one first. */
+    private long[] middle() {
         long[] offsets = new long[heard.size() + 1];
         int i = 0;
         for (Words words : heard.values()) {
@@ -148,7 +171,16 @@ public final class WallClocks {
         Arrays.sort(offsets);
         long lower = offsets[(offsets.length - 1) / 2];
         long upper = offsets[offsets.length / 2];
-        return Math.abs(lower) < Math.abs(upper) ? lower : upper;
+        return Math.abs(lower) < Math.abs(upper)
+                ? new long[] {lower, upper}
+                : new long[] {upper, lower};
+    }
+
+    /**
+     * Where as many clocks differ as agree, this node may lead, but cannot know that it is right.
+     */
+    public ClockDispute dispute() {
+        return dispute;
     }
 
     /** The own clock minus the one in the middle of all; zero where fewer than two others talk. */

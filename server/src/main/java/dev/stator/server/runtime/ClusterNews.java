@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 
@@ -11,6 +12,10 @@ public interface ClusterNews {
     /** Whether the node may lead groups: not while its wall clock is wrong. */
     default boolean mayLead() {
         return true;
+    }
+
+    default ClockDispute clockDispute() {
+        return ClockDispute.NONE;
     }
 
     /** Whether the node fails its canaries, so that others should lead where they can. */

@@ -15,6 +15,7 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -134,6 +135,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
         default boolean mayLead() {
             return true;
+        }
+
+        default ClockDispute clockDispute() {
+            return ClockDispute.NONE;
         }
 
         void fail(Throwable cause);
@@ -440,6 +445,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public boolean mayLead() {
         return node.mayLead();
+    }
+
+    @Override
+    public ClockDispute clockDispute() {
+        return node.clockDispute();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.stator.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -81,10 +82,38 @@ class WallClocksTest {
     }
 
     @Test
+    void aClockIsDisputedUntilMostClocksConfirmIt() {
+        hear(A, 500);
+        assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
+        hear(A, -2_000);
+        assertThat(clocks.isRight()).isTrue();
+        assertThat(clocks.dispute())
+                .isEqualTo(new ClockDispute(2_000_000, wallMillis * 1000, Long.MAX_VALUE));
+        hear(B, 0);
+        assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 499})
+    void aDisputeWithMostClocksIsRememberedIfOneWasSetAndNotSlewed(long leftMillis) {
+        long beganMicros = wallMillis * 1000;
+        hear(A, 600);
+        hear(B, 600);
+        wallMillis += 9_000;
+        hear(A, leftMillis);
+        assertThat(clocks.dispute())
+                .isEqualTo(
+                        leftMillis == 0
+                                ? new ClockDispute(-600_000, beganMicros, wallMillis * 1000)
+                                : ClockDispute.NONE);
+    }
+
+    @Test
     void noDelayMakesARightClockWrong() {
         for (int i = 0; i < 10; i++) {
             hear(A, 0, 3_000);
             hear(B, 0, 3_000);
+            assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
             assertThat(clocks.offMillis()).isZero();
         }
     }

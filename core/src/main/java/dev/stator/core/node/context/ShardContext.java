@@ -69,6 +69,7 @@ public final class ShardContext {
                         : new ClockJumps(
                                 () -> TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis()),
                                 spool::monotonicMicros,
+                                port::clockDispute,
                                 spool.settleLagMicros(),
                                 spool.clockAtStart());
         this.nowNanos = nowNanos;

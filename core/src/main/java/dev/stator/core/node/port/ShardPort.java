@@ -2,6 +2,7 @@ package dev.stator.core.node.port;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
@@ -272,6 +273,11 @@ public interface ShardPort {
     /** Returns whether this node may lead groups. */
     default boolean mayLead() {
         return true;
+    }
+
+    /** Returns how the wall clock has last differed from those of the other nodes. */
+    default ClockDispute clockDispute() {
+        return ClockDispute.NONE;
     }
 
     /** Returns the wall clock in milliseconds since 1970. */

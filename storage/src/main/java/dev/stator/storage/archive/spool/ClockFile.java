@@ -1,6 +1,7 @@
 package dev.stator.storage.archive.spool;
 
 import dev.stator.core.format.ClockState;
+import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.ClockJumps;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -57,7 +58,7 @@ public final class ClockFile {
                     "a jump of the wall clock since the last run would go unnoticed: "
                             + e.getMessage());
         }
-        this.jumps = new ClockJumps(wallMicros, boot.micros(), 0, past);
+        this.jumps = new ClockJumps(wallMicros, boot.micros(), () -> ClockDispute.NONE, 0, past);
         this.atStart = jumps.state().withoutOffset();
     }
 
