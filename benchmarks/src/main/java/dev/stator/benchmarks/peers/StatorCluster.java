@@ -1,8 +1,9 @@
 package dev.stator.benchmarks.peers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.client.ControlClient;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.client.WaitingClient;
@@ -16,6 +17,7 @@ import dev.stator.tools.load.TableLoader;
 import dev.stator.tools.load.Tables;
 import dev.stator.tools.load.Tally;
 import dev.stator.tools.load.Workload;
+import dev.stator.tools.report.GroupPage;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,7 +28,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -38,8 +39,6 @@ import java.util.stream.IntStream;
 final class StatorCluster implements Database {
     private static final String KEY = "BENCH";
     private static final int CALL_TIMEOUT_SECONDS = 30;
-    private static final Pattern LEADER =
-            Pattern.compile("\"Table\":\"bench-items\",\"Leader\":\"(\\w+)\"");
 
     private final String secret = UUID.randomUUID().toString();
     private final Credentials credentials = signedBy(secret);
@@ -97,12 +96,10 @@ final class StatorCluster implements Database {
                             options));
         }
         for (Endpoint endpoint : endpoints) {
-            ControlClient control = new ControlClient(loop, endpoint, credentials);
             members.await(
                     "Stator at " + endpoint.uri(),
-                    () -> control.call("ListTables", "{}").isSuccess());
-            ControlClient.Result wrong =
-                    new ControlClient(loop, endpoint, signedBy("wrong")).call("ListTables", "{}");
+                    () -> listTables(endpoint, credentials).isSuccess());
+            WaitingClient.Response wrong = listTables(endpoint, signedBy("wrong"));
             if (!wrong.errorType().equals("InvalidSignatureException")) {
                 throw new BenchException(
                         endpoint.uri() + " does not refuse a wrong secret: " + wrong.text());
@@ -113,14 +110,22 @@ final class StatorCluster implements Database {
         members.await("leaders on all nodes", () -> leadersByNode().size() == Members.COUNT);
     }
 
+    private WaitingClient.Response listTables(Endpoint endpoint, Credentials caller)
+            throws IOException, InterruptedException {
+        try (WaitingClient node = new WaitingClient(loop, endpoint, caller, CALL_TIMEOUT_SECONDS)) {
+            return node.call("ListTables", "{}".getBytes(UTF_8));
+        }
+    }
+
     private Map<String, Long> leadersByNode() throws IOException, InterruptedException {
         try (WaitingClient admin =
                 new WaitingClient(loop, endpoints.getFirst(), credentials, CALL_TIMEOUT_SECONDS)) {
-            return LEADER.matcher(new AdminClient(admin).ask("ListGroups", "{}"))
-                    .results()
+            return GroupPage.of(new AdminClient(admin).ask("ListGroups", "{}")).groups().stream()
+                    .filter(group ->
+                            group.table().equals("bench-items") && !group.leader().isEmpty())
                     .collect(
                             Collectors.groupingBy(
-                                    found -> found.group(1), TreeMap::new, Collectors.counting()));
+                                    GroupPage.Group::leader, TreeMap::new, Collectors.counting()));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

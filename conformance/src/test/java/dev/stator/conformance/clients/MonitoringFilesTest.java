@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.alarms.AlarmKind;
+import dev.stator.interchange.json.Json;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
@@ -13,7 +14,6 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.process.ClusterLauncher;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

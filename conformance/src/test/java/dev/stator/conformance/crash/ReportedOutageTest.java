@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.stator.interchange.canary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -40,7 +41,7 @@ public record CanaryTable(String name, boolean hasStream) {
      * @throws UnusableException also if the table exists and is not a canary's
      */
     public boolean prepare(Connection connection) throws IOException, InterruptedException {
-        Answer table = call(connection, "DescribeTable", naming(), NOT_FOUND);
+        Connection.Reply table = call(connection, "DescribeTable", naming(), NOT_FOUND);
         if (!table.isSuccess()) {
             call(connection, "CreateTable", definition(), "ResourceInUseException");
         }
@@ -52,19 +53,23 @@ public record CanaryTable(String name, boolean hasStream) {
         return isReady(call(connection, "DescribeTable", naming(), NOT_FOUND));
     }
 
-    private boolean isReady(Answer table) throws UnusableException {
-        if (!table.at("/Table/TableStatus").equals("ACTIVE")) {
+    private boolean isReady(Connection.Reply description) throws UnusableException {
+        Json table = description.json();
+        if (!table.at("/Table/TableStatus").text().equals("ACTIVE")) {
             return false;
         }
-        if (!table.each("/Table/KeySchema", "/AttributeName").equals(List.of("pk", "sk"))
-                || !table.each("/Table/GlobalSecondaryIndexes", "/IndexName").equals(List.of(INDEX))
+        if (!table.at("/Table/KeySchema").texts("/AttributeName").equals(List.of("pk", "sk"))
+                || !table.at("/Table/GlobalSecondaryIndexes")
+                        .texts("/IndexName")
+                        .equals(List.of(INDEX))
                 || hasStream
                         != table.at("/Table/StreamSpecification/StreamViewType")
+                                .text()
                                 .equals("NEW_IMAGE")) {
             throw new UnusableException(
                     "the table '%s' exists, and no canary has created it".formatted(name));
         }
-        return table.at("/Table/GlobalSecondaryIndexes/0/IndexStatus").equals("ACTIVE");
+        return table.at("/Table/GlobalSecondaryIndexes/0/IndexStatus").text().equals("ACTIVE");
     }
 
     private String definition() {
@@ -92,19 +97,19 @@ public record CanaryTable(String name, boolean hasStream) {
         return "{\"TableName\":\"" + name + "\"}";
     }
 
-    private static Answer call(
+    private static Connection.Reply call(
             Connection connection, String operation, String body, String acceptedError)
             throws IOException, InterruptedException {
         Connection.Reply reply = connection.call(Call.TABLES + operation, body.getBytes(UTF_8));
-        Answer answer = new Answer(reply);
-        if (answer.isSuccess() || answer.errorType().equals(acceptedError)) {
-            return answer;
+
+        if (reply.isSuccess() || reply.errorType().equals(acceptedError)) {
+            return reply;
         }
-        String problem = operation + ": " + answer.error();
+        String problem = operation + ": " + reply.error();
         boolean passes =
                 reply.status() >= 500
-                        || answer.errorType().equals("ThrottlingException")
-                        || answer.errorType().equals("ResourceInUseException");
+                        || reply.errorType().equals("ThrottlingException")
+                        || reply.errorType().equals("ResourceInUseException");
         throw passes ? new IOException(problem) : new UnusableException(problem);
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.canary.Outcome.Result;
+import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,30 +42,30 @@ final class Conversation {
     }
 
     /** Makes a call that must succeed. */
-    Answer ask(Call call, String body) throws Ended, InterruptedException {
-        Answer answer = send(call, body);
+    Json ask(Call call, String body) throws Ended, InterruptedException {
+        Connection.Reply answer = send(call, body);
         if (!answer.isSuccess()) {
             throw fail(Result.REFUSED, answer.error());
         }
-        return answer;
+        return answer.json();
     }
 
     /** Makes a call that must be refused with this error. */
     void askInVain(Call call, String body, String errorType) throws Ended, InterruptedException {
-        Answer answer = send(call, body);
+        Connection.Reply answer = send(call, body);
         expect(!answer.isSuccess(), "it succeeded in place of a " + errorType);
         if (!answer.errorType().equals(errorType)) {
             throw fail(Result.REFUSED, answer.error());
         }
     }
 
-    private Answer send(Call call, String body) throws Ended, InterruptedException {
+    private Connection.Reply send(Call call, String body) throws Ended, InterruptedException {
         long startNanos = System.nanoTime();
         try {
             Connection.Reply reply = connection.call(call.target(), body.getBytes(UTF_8));
             outcomes.add(
                     new Outcome(check, call, Result.PASSED, System.nanoTime() - startNanos, ""));
-            return new Answer(reply);
+            return reply;
         } catch (IOException e) {
             outcomes.add(
                     new Outcome(check, call, Result.PASSED, System.nanoTime() - startNanos, ""));
@@ -80,8 +81,8 @@ final class Conversation {
     }
 
     /** Fails the last call if it has left a part of its work undone. */
-    void expectDone(Answer answer, String unprocessed) throws Ended {
-        if (answer.has("/" + unprocessed)) {
+    void expectDone(Json answer, String unprocessed) throws Ended {
+        if (answer.at("/" + unprocessed).hasValues()) {
             throw fail(Result.REFUSED, "the answer has " + unprocessed);
         }
     }

@@ -1,6 +1,7 @@
 package dev.stator.interchange.canary;
 
 import dev.stator.interchange.canary.Conversation.Ended;
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,14 +30,16 @@ record FeedChecks(Conversation talk, Items items) {
 
     void stream() throws Ended, InterruptedException {
         String arn =
-                talk.ask(Call.DESCRIBE_TABLE, items.table().naming()).at("/Table/LatestStreamArn");
+                talk.ask(Call.DESCRIBE_TABLE, items.table().naming())
+                        .at("/Table/LatestStreamArn")
+                        .text();
         talk.expect(!arn.isEmpty(), "the table has no stream");
         List<String> iterators = new ArrayList<>();
         for (String shard : openShards(arn)) {
             String request =
                     "{\"StreamArn\":\"%s\",\"ShardId\":\"%s\",\"ShardIteratorType\":\"LATEST\"}"
                             .formatted(arn, shard);
-            iterators.add(talk.ask(Call.GET_SHARD_ITERATOR, request).at("/ShardIterator"));
+            iterators.add(talk.ask(Call.GET_SHARD_ITERATOR, request).at("/ShardIterator").text());
         }
         talk.ask(Call.PUT_ITEM, items.put());
         talk.await(() -> readsOn(iterators), "the stream lacks the change");
@@ -49,15 +52,13 @@ record FeedChecks(Conversation talk, Items items) {
         List<String> parents = new ArrayList<>();
         String start = "";
         for (int pages = 0; pages < SHARD_PAGES_MAX; pages++) {
-            Answer page =
+            Json page =
                     talk.ask(
                             Call.DESCRIBE_STREAM, "{\"StreamArn\":\"%s\"%s}".formatted(arn, start));
-            List<String> listed = page.each("/StreamDescription/Shards", "/ShardId");
-            shards.addAll(listed);
-            for (int i = 0; i < listed.size(); i++) {
-                parents.add(page.at("/StreamDescription/Shards/" + i + "/ParentShardId"));
-            }
-            String last = page.at("/StreamDescription/LastEvaluatedShardId");
+            Json listed = page.at("/StreamDescription/Shards");
+            shards.addAll(listed.texts("/ShardId"));
+            parents.addAll(listed.texts("/ParentShardId"));
+            String last = page.at("/StreamDescription/LastEvaluatedShardId").text();
             if (last.isEmpty()) {
                 break;
             }
@@ -75,12 +76,12 @@ record FeedChecks(Conversation talk, Items items) {
      */
     private boolean readsOn(List<String> iterators) throws Ended, InterruptedException {
         for (int i = 0; i < iterators.size(); i++) {
-            Answer page =
+            Json page =
                     talk.ask(Call.GET_RECORDS, "{\"ShardIterator\":\"" + iterators.get(i) + "\"}");
-            iterators.set(i, page.at("/NextShardIterator"));
-            int records = page.each("/Records", "/eventName").size();
-            for (int record = 0; record < records; record++) {
-                if (items.isAt(page, "/Records/" + record + "/dynamodb/NewImage", 1)) {
+            iterators.set(i, page.at("/NextShardIterator").text());
+            for (Json record : page.member("Records").list()) {
+                if (record.member("eventName").isPresent()
+                        && items.isAt(record, "/dynamodb/NewImage", 1)) {
                     return true;
                 }
             }

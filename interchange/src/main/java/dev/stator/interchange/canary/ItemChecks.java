@@ -2,6 +2,7 @@ package dev.stator.interchange.canary;
 
 import dev.stator.interchange.canary.Conversation.Ended;
 import dev.stator.interchange.canary.Outcome.Result;
+import dev.stator.interchange.json.Json;
 import java.util.List;
 
 /** The checks whose answers must be right at once. */
@@ -12,9 +13,9 @@ record ItemChecks(Conversation talk, Items items) {
 
     void item() throws Ended, InterruptedException {
         talk.ask(Call.PUT_ITEM, items.put());
-        Answer updated = talk.ask(Call.UPDATE_ITEM, increment("="));
+        Json updated = talk.ask(Call.UPDATE_ITEM, increment("="));
         talk.expect(items.isAt(updated, "/Attributes", 2), NOT_AS_WRITTEN);
-        Answer read = talk.ask(Call.GET_ITEM, items.about(CONSISTENT));
+        Json read = talk.ask(Call.GET_ITEM, items.about(CONSISTENT));
         talk.expect(items.isAt(read, "/Item", 2), NOT_AS_WRITTEN);
         String query =
                 """
@@ -22,8 +23,10 @@ record ItemChecks(Conversation talk, Items items) {
                 "ExpressionAttributeValues":{":p":{"S":"%s"},":s":{"S":"%s"}}\
                 """
                         .formatted(items.partitionKey(), items.sortKey());
-        Answer found = talk.ask(Call.QUERY, items.request(query));
-        talk.expect(items.isAt(found, "/Items/0", 2) && !found.has("/Items/1"), NOT_AS_WRITTEN);
+        Json found = talk.ask(Call.QUERY, items.request(query));
+        talk.expect(
+                items.isAt(found, "/Items/0", 2) && !found.at("/Items/1").hasValues(),
+                NOT_AS_WRITTEN);
         delete(2);
     }
 
@@ -31,8 +34,8 @@ record ItemChecks(Conversation talk, Items items) {
         talk.ask(Call.PUT_ITEM, items.put());
         talk.askInVain(Call.UPDATE_ITEM, increment("<>"), "ConditionalCheckFailedException");
         delete(1);
-        Answer read = talk.ask(Call.GET_ITEM, items.about(CONSISTENT));
-        talk.expect(!read.has("/Item"), "a deleted item is still there");
+        Json read = talk.ask(Call.GET_ITEM, items.about(CONSISTENT));
+        talk.expect(!read.at("/Item").hasValues(), "a deleted item is still there");
     }
 
     private String increment(String comparison) {
@@ -45,7 +48,7 @@ record ItemChecks(Conversation talk, Items items) {
     }
 
     private void delete(int count) throws Ended, InterruptedException {
-        Answer deleted = talk.ask(Call.DELETE_ITEM, items.about(",\"ReturnValues\":\"ALL_OLD\""));
+        Json deleted = talk.ask(Call.DELETE_ITEM, items.about(",\"ReturnValues\":\"ALL_OLD\""));
         talk.expect(items.isAt(deleted, "/Attributes", count), NOT_AS_WRITTEN);
     }
 
@@ -53,9 +56,9 @@ record ItemChecks(Conversation talk, Items items) {
         writeBoth("{\"PutRequest\":{\"Item\":%s}}", items.item(""), items.other().item(""));
         String keys =
                 "{\"Keys\":[%s,%s]%s}".formatted(items.key(), items.other().key(), CONSISTENT);
-        Answer read = talk.ask(Call.BATCH_GET_ITEM, requestItems(keys));
+        Json read = talk.ask(Call.BATCH_GET_ITEM, requestItems(keys));
         talk.expectDone(read, "UnprocessedKeys");
-        List<String> values = read.each("/Responses/" + items.table().name(), "/v/S");
+        List<String> values = read.at("/Responses/" + items.table().name()).texts("/v/S");
         talk.expect(values.equals(List.of(items.value(), items.value())), NOT_AS_WRITTEN);
         talk.expect(scan() == 2, "it does not find exactly the two items that were written");
         deleteBoth();
@@ -69,14 +72,18 @@ record ItemChecks(Conversation talk, Items items) {
         int found = 0;
         String start = "";
         for (int pages = 0; pages < PAGES_MAX; pages++) {
-            Answer page = talk.ask(Call.SCAN, items.request(filter + start));
-            found += page.each("/Items", "/v/S").size();
-            if (!page.has("/LastEvaluatedKey")) {
+            Json page = talk.ask(Call.SCAN, items.request(filter + start));
+            found += page.member("Items").list().size();
+            if (!page.at("/LastEvaluatedKey").hasValues()) {
                 return found;
             }
-            String partitionKey = page.at("/LastEvaluatedKey/pk/S");
+            String partitionKey = page.at("/LastEvaluatedKey/pk/S").text();
             Items last =
-                    new Items(items.table(), partitionKey, page.at("/LastEvaluatedKey/sk/S"), "");
+                    new Items(
+                            items.table(),
+                            partitionKey,
+                            page.at("/LastEvaluatedKey/sk/S").text(),
+                            "");
             start = ",\"ExclusiveStartKey\":" + last.key();
         }
         throw talk.fail(Result.REFUSED, "the table has more than " + PAGES_MAX + " pages");
@@ -109,7 +116,7 @@ record ItemChecks(Conversation talk, Items items) {
                 Call.EXECUTE_TRANSACTION,
                 "{\"TransactStatements\":[" + statement("UPDATE %s SET n = n + 1", "", "") + "]}");
         String gets = both("{\"Get\":%s}", items.about(""), other.about(""));
-        Answer read = talk.ask(Call.TRANSACT_GET_ITEMS, "{\"TransactItems\":" + gets + "}");
+        Json read = talk.ask(Call.TRANSACT_GET_ITEMS, "{\"TransactItems\":" + gets + "}");
         talk.expect(
                 items.isAt(read, "/Responses/0/Item", 2)
                         && other.isAt(read, "/Responses/1/Item", 1),
@@ -120,12 +127,12 @@ record ItemChecks(Conversation talk, Items items) {
     void statement() throws Ended, InterruptedException {
         talk.ask(Call.PUT_ITEM, items.put());
         String select = statement("SELECT * FROM %s", "", CONSISTENT);
-        Answer read = talk.ask(Call.BATCH_EXECUTE_STATEMENT, "{\"Statements\":[" + select + "]}");
-        if (read.has("/Responses/0/Error")) {
-            throw talk.fail(Result.REFUSED, read.at("/Responses/0/Error/Code"));
+        Json read = talk.ask(Call.BATCH_EXECUTE_STATEMENT, "{\"Statements\":[" + select + "]}");
+        if (read.at("/Responses/0/Error").hasValues()) {
+            throw talk.fail(Result.REFUSED, read.at("/Responses/0/Error/Code").text());
         }
         talk.expect(items.isAt(read, "/Responses/0/Item", 1), NOT_AS_WRITTEN);
-        Answer deleted =
+        Json deleted =
                 talk.ask(
                         Call.EXECUTE_STATEMENT,
                         statement("DELETE FROM %s", " RETURNING ALL OLD *", ""));
@@ -147,16 +154,16 @@ record ItemChecks(Conversation talk, Items items) {
         // A prefix sorts just before the name. The shortest name has no prefix that is valid.
         String start = name.length() > 3 ? name.substring(0, name.length() - 1) : "";
         for (int pages = 0; pages < PAGES_MAX; pages++) {
-            Answer page =
+            Json page =
                     talk.ask(
                             Call.LIST_TABLES,
                             start.isEmpty()
                                     ? "{}"
                                     : "{\"ExclusiveStartTableName\":\"" + start + "\"}");
-            if (page.each("/TableNames", "").contains(name)) {
+            if (page.at("/TableNames").texts("").contains(name)) {
                 return;
             }
-            start = page.at("/LastEvaluatedTableName");
+            start = page.at("/LastEvaluatedTableName").text();
             talk.expect(!start.isEmpty(), "the canary's table is not listed");
         }
         throw talk.fail(Result.REFUSED, "the list has more than " + PAGES_MAX + " pages");

@@ -1,5 +1,7 @@
 package dev.stator.interchange.canary;
 
+import dev.stator.interchange.json.Json;
+
 /**
  * Writes the JSON of the items of one check. No part needs escaping.
  *
@@ -43,9 +45,9 @@ record Items(CanaryTable table, String partitionKey, String sortKey, String valu
     }
 
     /** Returns whether the answer has this item at the pointer, with that count. */
-    boolean isAt(Answer answer, String pointer, int count) {
-        return answer.at(pointer + "/pk/S").equals(partitionKey)
-                && answer.at(pointer + "/v/S").equals(value)
-                && answer.at(pointer + "/n/N").equals(String.valueOf(count));
+    boolean isAt(Json answer, String pointer, int count) {
+        return answer.at(pointer + "/pk/S").text().equals(partitionKey)
+                && answer.at(pointer + "/v/S").text().equals(value)
+                && answer.at(pointer + "/n/N").text().equals(String.valueOf(count));
     }
 }

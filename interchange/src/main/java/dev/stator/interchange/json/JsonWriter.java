@@ -3,8 +3,10 @@ package dev.stator.interchange.json;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamWriteFeature;
@@ -25,6 +27,15 @@ public final class JsonWriter {
     /** A generator of compact JSON, which leaves its target open. */
     public static JsonGenerator to(OutputStream target) {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), target);
+    }
+
+    /** Returns what is written to a generator, in UTF-8. */
+    public static byte[] bytes(Consumer<JsonGenerator> writing) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator target = to(bytes)) {
+            writing.accept(target);
+        }
+        return bytes.toByteArray();
     }
 
     /** Writes the object that is an item, or the entries of a map. */

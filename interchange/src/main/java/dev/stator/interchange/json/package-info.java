@@ -1,4 +1,4 @@
-/** Items as JSON: with the types of the API, and as plain documents. */
+/** Items as JSON, with the types of the API and as plain documents; and the answers of servers. */
 @NullMarked
 package dev.stator.interchange.json;
 

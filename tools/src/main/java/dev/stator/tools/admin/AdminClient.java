@@ -61,7 +61,7 @@ public record AdminClient(WaitingClient client) {
                     ? new NoQuorumException(problem)
                     : new IOException(problem);
         }
-        return new String(response.body(), UTF_8);
+        return response.text();
     }
 
     /**

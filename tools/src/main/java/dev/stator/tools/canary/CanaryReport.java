@@ -1,7 +1,7 @@
 package dev.stator.tools.canary;
 
 import dev.stator.interchange.canary.Call;
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;

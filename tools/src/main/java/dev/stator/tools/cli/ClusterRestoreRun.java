@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.admin.AdminClient;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.ClusterPlan;
 import dev.stator.tools.report.ClusterPlan.Entry;
 import dev.stator.tools.report.ClusterPlan.State;

@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.cli.Question.Terminal;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.HotTable;
 import java.util.ArrayList;
 import java.util.List;

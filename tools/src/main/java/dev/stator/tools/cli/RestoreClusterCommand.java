@@ -3,10 +3,10 @@ package dev.stator.tools.cli;
 import static dev.stator.tools.cli.Flags.flag;
 import static dev.stator.tools.cli.Flags.text;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.ClusterPlan;
 import dev.stator.tools.report.ClusterPlan.Entry;
 import dev.stator.tools.report.ClusterPlan.State;

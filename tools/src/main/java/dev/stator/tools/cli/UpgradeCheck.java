@@ -1,6 +1,7 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.canary.Connection;
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.CanaryRun;
@@ -8,7 +9,6 @@ import dev.stator.tools.canary.EndpointTally;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.upgrade.Advice;
 import dev.stator.tools.upgrade.Advice.Verdict;

@@ -3,6 +3,7 @@ package dev.stator.tools.client;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.json.ErrorAnswer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
@@ -20,7 +21,6 @@ public final class Answer {
     private static final int SIZE_BYTES_MAX = 64 << 20;
 
     private static final int UNKNOWN = -1;
-    private static final byte[] TYPE = "\"__type\"".getBytes(US_ASCII);
 
     private final CRC32 crc = new CRC32();
     private byte[] bytes = new byte[INITIAL_SIZE_BYTES];
@@ -242,10 +242,7 @@ public final class Answer {
 
     /** Whether the body contains those bytes, the first {@code length} of the array. */
     public boolean contains(byte[] wanted, int length) {
-        return indexOf(wanted, length) >= 0;
-    }
 
-    private int indexOf(byte[] wanted, int length) {
         byte first = wanted[0];
         for (int at = bodyStart; at <= bodyEnd - length; at++) {
             if (bytes[at] == first) {
@@ -254,11 +251,11 @@ public final class Answer {
                     same++;
                 }
                 if (same == length) {
-                    return at;
+                    return true;
                 }
             }
         }
-        return UNKNOWN;
+        return false;
     }
 
     /** The body, copied. */
@@ -275,14 +272,6 @@ public final class Answer {
      * The name of the error that the body tells, without its name space; empty if it tells none.
      */
     public Optional<String> errorType() {
-        int at = indexOf(TYPE, TYPE.length);
-        if (at < 0) {
-            return Optional.empty();
-        }
-        String rest = new String(bytes, at, bodyEnd - at, UTF_8);
-        String[] quoted = rest.split("\"", 5);
-        return quoted.length < 5
-                ? Optional.empty()
-                : Optional.of(quoted[3].substring(quoted[3].indexOf('#') + 1));
+        return Optional.of(ErrorAnswer.of(body()).type()).filter(type -> !type.isEmpty());
     }
 }

@@ -1,5 +1,9 @@
 package dev.stator.tools.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.interchange.json.ErrorAnswer;
+import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -72,9 +76,20 @@ public final class WaitingClient implements AutoCloseable {
             return THROTTLED.contains(errorType);
         }
 
-        /** What an error says. */
+        /** Returns what an error says; the whole body where it has no message. */
         public String message() {
-            return ErrorMessage.in(body);
+            String message = ErrorAnswer.of(body).message();
+            return message.isEmpty() ? text() : message;
+        }
+
+        public String text() {
+            return new String(body, UTF_8);
+        }
+
+        public Json json() throws MalformedAnswerException {
+            return Json.of(body)
+                    .orElseThrow(
+                            () -> new MalformedAnswerException("no answer of the API: " + text()));
         }
     }
 
@@ -95,6 +110,16 @@ public final class WaitingClient implements AutoCloseable {
         return Credentials.isRefusal(response.errorType()) && credentials.renew(key)
                 ? send(operation, body)
                 : response;
+    }
+
+    /** Calls an operation that is to succeed: every error is an IOException. */
+    public Json ask(String operation, String body) throws IOException, InterruptedException {
+        Response response = call(operation, body.getBytes(UTF_8));
+        if (!response.isSuccess()) {
+            throw new IOException(
+                    operation + ": " + response.errorType() + ": " + response.message());
+        }
+        return response.json();
     }
 
     private Response send(String operation, byte[] body) throws IOException, InterruptedException {

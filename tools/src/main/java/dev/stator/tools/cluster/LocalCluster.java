@@ -1,5 +1,6 @@
 package dev.stator.tools.cluster;
 
+import dev.stator.tools.client.MalformedAnswerException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
@@ -85,6 +86,8 @@ public final class LocalCluster implements AutoCloseable {
         nodes.checkRunning();
         try {
             return look.flaw();
+        } catch (MalformedAnswerException e) {
+            throw new FindingException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

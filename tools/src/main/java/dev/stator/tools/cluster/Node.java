@@ -1,6 +1,9 @@
 package dev.stator.tools.cluster;
 
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
 
 /**
  * A member of the cluster. A node that joins takes the number, name and addresses of one that has
@@ -9,6 +12,21 @@ import dev.stator.tools.client.Endpoint;
  * @param number its place in the {@link CuttableNetwork}
  */
 public record Node(int number, Place place, Endpoint endpoint) {
+    /** The key of the operator, and of the account that owns the tables. */
+    public static final String USUAL_KEY = "any";
+
+    /** Longer than a node looks for a leader, after which it says that nothing was done. */
+    public static final int TIMEOUT_SECONDS = 7;
+
+    public WaitingClient connect(ClientLoop loop) {
+        return connect(loop, USUAL_KEY, TIMEOUT_SECONDS);
+    }
+
+    public WaitingClient connect(ClientLoop loop, String accessKey, int timeoutSeconds) {
+        Credentials credentials = new Credentials(accessKey, "any", "us-east-1", "dynamodb");
+        return new WaitingClient(loop, endpoint, credentials, timeoutSeconds);
+    }
+
     public String name() {
         return place.name();
     }

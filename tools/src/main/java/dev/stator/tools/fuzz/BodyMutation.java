@@ -1,11 +1,11 @@
 package dev.stator.tools.fuzz;
 
-import dev.stator.tools.json.Json;
-import dev.stator.tools.json.Json.Arr;
-import dev.stator.tools.json.Json.Member;
-import dev.stator.tools.json.Json.Obj;
-import dev.stator.tools.json.Json.Raw;
-import dev.stator.tools.json.Json.Text;
+import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.Json.Arr;
+import dev.stator.interchange.json.Json.Member;
+import dev.stator.interchange.json.Json.Obj;
+import dev.stator.interchange.json.Json.Raw;
+import dev.stator.interchange.json.Json.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

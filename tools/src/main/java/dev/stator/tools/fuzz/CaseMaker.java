@@ -3,9 +3,9 @@ package dev.stator.tools.fuzz;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.RequestSigner;
-import dev.stator.tools.json.Json;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.time.InstantSource;

@@ -1,9 +1,9 @@
 package dev.stator.tools.fuzz;
 
+import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.Json.Arr;
+import dev.stator.interchange.json.Json.Text;
 import dev.stator.tools.fuzz.FuzzConnection.Reply;
-import dev.stator.tools.json.Json;
-import dev.stator.tools.json.Json.Arr;
-import dev.stator.tools.json.Json.Text;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

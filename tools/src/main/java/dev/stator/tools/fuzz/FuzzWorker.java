@@ -1,8 +1,8 @@
 package dev.stator.tools.fuzz;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.fuzz.FuzzConnection.HangException;
 import dev.stator.tools.fuzz.FuzzConnection.Reply;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.gameday.ScenarioResult.Further;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

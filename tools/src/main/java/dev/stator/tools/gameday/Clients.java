@@ -1,7 +1,7 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.client.Backoff;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
@@ -54,8 +54,7 @@ final class Clients implements AutoCloseable {
     private Connections.Use<?> write(int number) {
         return client -> {
             Json answer =
-                    Connections.ask(
-                            client,
+                    client.ask(
                             "PutItem",
                             "{\"TableName\":\"%s\",\"Item\":{\"pk\":{\"S\":\"%s\"},\"number\":{\"N\":\"%d\"}}}"
                                     .formatted(TABLE, key(number), number));
@@ -66,7 +65,7 @@ final class Clients implements AutoCloseable {
 
     private Connections.Use<?> read(int number) {
         return client -> {
-            Json answer = Connections.ask(client, "GetItem", readRequest(TABLE, key(number)));
+            Json answer = client.ask("GetItem", readRequest(TABLE, key(number)));
             if (!numberOf(answer.member("Item")).equals(OptionalInt.of(number))) {
                 writes.miss(number);
             }

@@ -72,12 +72,8 @@ public final class GameDay {
                                 cluster.nodes().members().stream()
                                         .filter(node -> node.place().roles().contains(Stage.ROUTER))
                                         .toList());
-                Connections operator =
-                        new Connections(
-                                balancer, Connections.USUAL_KEY, Connections.TIMEOUT_SECONDS);
-                Connections ofClients =
-                        new Connections(
-                                balancer, Connections.USUAL_KEY, Connections.TIMEOUT_SECONDS)) {
+                Connections operator = new Connections(balancer);
+                Connections ofClients = new Connections(balancer)) {
             Stage stage =
                     new Stage(cluster, balancer, operator, plan.directory().resolve("archive"));
             return new GameDay(plan, stage, ofClients, audience).run();

@@ -1,8 +1,8 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.gameday.Observer.Report;
 import dev.stator.tools.gameday.ScenarioResult.Further;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,9 +30,7 @@ final class HotKey implements Fault {
         this.stage = stage;
         this.timeline = timeline;
         flood = new Flood(timeline);
-        connections =
-                new Connections(
-                        stage.balancer(), Connections.USUAL_KEY, Connections.TIMEOUT_SECONDS);
+        connections = new Connections(stage.balancer());
     }
 
     @Override

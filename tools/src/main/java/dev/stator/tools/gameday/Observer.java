@@ -1,8 +1,8 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.AlarmLines;
 import dev.stator.tools.report.Health;
 import java.io.IOException;

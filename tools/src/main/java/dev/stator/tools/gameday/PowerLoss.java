@@ -174,10 +174,8 @@ abstract class PowerLoss implements Fault {
                     .use(
                             stage.balancer().routers().getLast(),
                             client ->
-                                    Connections.ask(
-                                            client,
-                                            "GetItem",
-                                            Clients.readRequest(UNUSED_TABLE, "any")));
+                                    client.ask(
+                                            "GetItem", Clients.readRequest(UNUSED_TABLE, "any")));
         }
 
         @Override

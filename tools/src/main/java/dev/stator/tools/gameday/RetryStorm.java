@@ -1,9 +1,9 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.gameday.Entry.Source;
 import dev.stator.tools.gameday.Observer.Report;
 import dev.stator.tools.gameday.ScenarioResult.Further;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.StringJoiner;

@@ -1,10 +1,10 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cluster.LocalCluster;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.cluster.Place;
-import dev.stator.tools.json.Json;
 import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
@@ -94,12 +94,11 @@ record Stage(LocalCluster cluster, Balancer balancer, Connections operator, Path
                 owner.use(
                         balancer.routers().getFirst(),
                         client -> {
-                            if (!Connections.ask(client, "ListTables", "{}")
+                            if (!client.ask("ListTables", "{}")
                                     .member("TableNames")
                                     .list()
                                     .contains(new Json.Text(name))) {
-                                Connections.ask(
-                                        client,
+                                client.ask(
                                         "CreateTable",
                                         """
                                         {"TableName":"%s",%s,"KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
@@ -107,10 +106,8 @@ record Stage(LocalCluster cluster, Balancer balancer, Connections operator, Path
                                         """
                                                 .formatted(name, billing));
                             }
-                            return Connections.ask(
-                                    client,
-                                    "DescribeTable",
-                                    "{\"TableName\":\"%s\"}".formatted(name));
+                            return client.ask(
+                                    "DescribeTable", "{\"TableName\":\"%s\"}".formatted(name));
                         });
         String status = table.member("Table").member("TableStatus").text();
         if (!status.equals("ACTIVE")) {

@@ -1,7 +1,6 @@
 package dev.stator.tools.load;
 
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.client.ControlClient;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import java.io.IOException;
@@ -81,8 +80,8 @@ public final class BenchClient implements AutoCloseable {
         return progress;
     }
 
-    ControlClient control() throws IOException {
-        return new ControlClient(loops.getFirst(), endpoints.getFirst(), credentials);
+    BenchTables tables() {
+        return new BenchTables(loops.getFirst(), endpoints.getFirst(), credentials);
     }
 
     /**

@@ -54,7 +54,7 @@ public final class BenchRun implements AutoCloseable {
         }
         for (Site site : sites) {
             if (!site.data.isKept()) {
-                BenchTables tables = new BenchTables(site.client.control());
+                BenchTables tables = site.client.tables();
                 for (Form form : forms()) {
                     tables.delete(site.data.tables().name(form));
                 }

@@ -1,21 +1,27 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.client.ControlClient;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.tools.client.Backoff;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.client.WaitingClient.Response;
 import dev.stator.tools.load.Tables.Form;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Makes the tables of a run at one endpoint, and deletes them. */
-final class BenchTables {
+record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) {
     private static final int ACTIVE_TIMEOUT_SECONDS = 120;
     private static final int POLL_MILLIS = 100;
 
-    private final ControlClient client;
+    private static final int CALL_TIMEOUT_SECONDS = 30;
 
-    BenchTables(ControlClient client) {
-        this.client = client;
-    }
+    /** The pauses between so many attempts add up to about a minute. */
+    private static final int ATTEMPTS_MAX = 20;
 
     /**
      * Makes a table and waits for it.
@@ -24,10 +30,10 @@ final class BenchTables {
      */
     boolean create(String table, Form form)
             throws IOException, InterruptedException, BenchException {
-        ControlClient.Result created = client.call("CreateTable", definition(table, form));
+        Response created = call("CreateTable", definition(table, form));
         boolean isNew = !created.errorType().equals("ResourceInUseException");
         if (isNew && !created.isSuccess()) {
-            throw new BenchException("CreateTable failed: " + created.text());
+            throw new BenchException("CreateTable failed: " + told(created));
         }
         waitUntilActive(table);
         return isNew;
@@ -66,8 +72,10 @@ final class BenchTables {
         long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(ACTIVE_TIMEOUT_SECONDS);
         String last = "";
         while (System.nanoTime() < giveUp) {
-            last = client.call("DescribeTable", named(table)).text();
-            if (last.contains("\"TableStatus\":\"ACTIVE\"")) {
+            Response described = call("DescribeTable", named(table));
+            last = told(described);
+            if (described.isSuccess()
+                    && described.json().at("/Table/TableStatus").text().equals("ACTIVE")) {
                 return;
             }
             Thread.sleep(POLL_MILLIS);
@@ -89,15 +97,36 @@ final class BenchTables {
         }
         String request =
                 "{\"TableName\":\"" + table + "\",\"ConsistentRead\":true,\"Key\":{" + key + "}}";
-        ControlClient.Result read = client.call("GetItem", request);
+        Response read = call("GetItem", request);
         if (!read.isSuccess()) {
-            throw new BenchException("GetItem of table " + table + " failed: " + read.text());
+            throw new BenchException("GetItem of table " + table + " failed: " + told(read));
         }
-        return read.text().contains("\"Item\"");
+        return read.json().member("Item").isPresent();
     }
 
     void delete(String table) throws IOException, InterruptedException {
-        client.call("DeleteTable", named(table));
+        call("DeleteTable", named(table));
+    }
+
+    /** Calls on a connection of its own, and again while the call is throttled. */
+    private Response call(String operation, String body) throws IOException, InterruptedException {
+        Backoff backoff = new Backoff();
+        try (WaitingClient client =
+                new WaitingClient(loop, endpoint, credentials, CALL_TIMEOUT_SECONDS)) {
+            Response response = client.call(operation, body.getBytes(UTF_8));
+            for (int attempts = 1; response.isThrottled() && attempts < ATTEMPTS_MAX; attempts++) {
+                backoff.await();
+                response = client.call(operation, body.getBytes(UTF_8));
+            }
+            return response;
+        } catch (IOException e) {
+            throw new IOException(operation + " at " + endpoint.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private String told(Response response) {
+        return (response.isOfApi() ? response.text() : response.errorType())
+                + credentials.remarkOn(response.errorType());
     }
 
     private static String named(String table) {

@@ -36,7 +36,7 @@ public final class TableLoader {
      * @return false if there is such a table already
      */
     public boolean create() throws IOException, InterruptedException, BenchException {
-        return new BenchTables(client.control()).create(tables.name(form), form);
+        return client.tables().create(tables.name(form), form);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class TableLoader {
 
     private boolean has(long item) throws IOException, InterruptedException, BenchException {
         boolean collections = form == Form.COLLECTIONS;
-        return new BenchTables(client.control())
+        return client.tables()
                 .has(tables.name(form), collections, Batches.place(item, collections));
     }
 

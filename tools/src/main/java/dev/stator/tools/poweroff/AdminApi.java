@@ -1,5 +1,8 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.interchange.json.Json;
+import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.report.GroupPage;
@@ -14,34 +17,32 @@ import java.util.Optional;
  * The operations of {@code stator admin}, through one node. An IOException says that one is to be
  * repeated.
  */
-record AdminApi(NodeClient node) {
-    private static final String ADMIN = "StatorAdmin_20261221.";
+record AdminApi(AdminClient admin) {
+    AdminApi(WaitingClient node) {
+        this(new AdminClient(node));
+    }
 
     void drain(Node drained) throws IOException, InterruptedException {
-        node.askForText(
-                ADMIN + "DrainNode",
-                "{\"NodeName\":\"%s\",\"Drain\":true}".formatted(drained.name()));
+        admin.ask("DrainNode", "{\"NodeName\":\"%s\",\"Drain\":true}".formatted(drained.name()));
     }
 
     /** Takes a node out of the cluster, unless an earlier call has. */
-    void remove(Node removed) throws FindingException, IOException, InterruptedException {
+    void remove(Node removed) throws IOException, InterruptedException {
         if (listed(removed).isPresent()) {
-            node.askForText(
-                    ADMIN + "RemoveNode", "{\"NodeName\":\"%s\"}".formatted(removed.name()));
+            admin.ask("RemoveNode", "{\"NodeName\":\"%s\"}".formatted(removed.name()));
         }
     }
 
-    long replicasOn(Node member) throws FindingException, IOException, InterruptedException {
+    long replicasOn(Node member) throws IOException, InterruptedException {
         return listed(member)
                 .orElseThrow(() -> new IOException(member.name() + " is not listed"))
-                .get("Replicas")
+                .member("Replicas")
                 .number();
     }
 
-    private Optional<Document> listed(Node member)
-            throws FindingException, IOException, InterruptedException {
-        return node.ask(ADMIN + "ListNodes", "{}").get("Nodes").elements().stream()
-                .filter(listed -> listed.get("Name").text().equals(member.name()))
+    private Optional<Json> listed(Node member) throws IOException, InterruptedException {
+        return Json.parse(admin.ask("ListNodes", "{}")).member("Nodes").list().stream()
+                .filter(listed -> listed.member("Name").text().equals(member.name()))
                 .findFirst();
     }
 
@@ -56,7 +57,7 @@ record AdminApi(NodeClient node) {
 
     /** Returns what {@code stator admin health} finds wrong. */
     Optional<String> illness() throws IOException, InterruptedException {
-        Health health = Health.of(NodePage.of(node.askForText(ADMIN + "ListNodes", "{}")));
+        Health health = Health.of(NodePage.of(admin.ask("ListNodes", "{}")));
         groups().forEach(health::add);
         return health.isHealthy()
                 ? Optional.empty()
@@ -82,11 +83,7 @@ record AdminApi(NodeClient node) {
         for (Optional<String> after = Optional.of("0");
                 after.isPresent();
                 after = pages.getLast().last()) {
-            pages.add(
-                    GroupPage.of(
-                            node.askForText(
-                                    ADMIN + "ListGroups",
-                                    "{\"StartAfter\":\"%s\"}".formatted(after.get()))));
+            pages.add(GroupPage.of(admin.ask("ListGroups", AdminClient.startAfter(after.get()))));
         }
         return pages;
     }

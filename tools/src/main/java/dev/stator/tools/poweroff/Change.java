@@ -1,5 +1,6 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
@@ -12,13 +13,13 @@ import java.util.Optional;
  * @param byService whether it names the service as its author, as that of an expiry does
  */
 record Change(ItemKey key, Optional<Item> before, Optional<Item> after, boolean byService) {
-    static Change of(Document record) throws FindingException {
-        Document change = record.get("dynamodb");
+    static Change of(Json record) throws FindingException {
+        Json change = record.member("dynamodb");
         return new Change(
-                ItemForm.key(Table.NAME, change.get("Keys").item()),
-                change.get("OldImage").itemIfPresent(),
-                change.get("NewImage").itemIfPresent(),
-                record.get("userIdentity").isPresent());
+                ItemForm.key(Table.NAME, Table.item(change.member("Keys"))),
+                Table.itemIfPresent(change.member("OldImage")),
+                Table.itemIfPresent(change.member("NewImage")),
+                record.member("userIdentity").isPresent());
     }
 
     @Override

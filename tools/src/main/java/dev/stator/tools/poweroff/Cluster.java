@@ -1,6 +1,7 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.CuttableNetwork;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.LocalCluster;
@@ -21,7 +22,7 @@ record Cluster(LocalCluster local, ClientLoop loop, Traffic traffic) {
     /** One look at the cluster, through one node. */
     interface Look {
         /** Returns what is not right yet; an IOException says that too. */
-        Optional<String> flaw(NodeClient node)
+        Optional<String> flaw(WaitingClient node)
                 throws FindingException, IOException, InterruptedException;
     }
 
@@ -36,7 +37,7 @@ record Cluster(LocalCluster local, ClientLoop loop, Traffic traffic) {
     /** As {@link LocalCluster#await}; a client that fails meanwhile is a finding too. */
     void await(String otherwise, Node through, Look look)
             throws FindingException, IOException, InterruptedException {
-        try (NodeClient client = new NodeClient(loop, through.endpoint())) {
+        try (WaitingClient client = through.connect(loop)) {
             local.await(
                     otherwise,
                     () -> {

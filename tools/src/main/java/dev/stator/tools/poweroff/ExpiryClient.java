@@ -1,6 +1,7 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -17,12 +18,12 @@ final class ExpiryClient implements Client {
     /** So many later items are put before an item may be renewed. */
     private static final int WAITING_MAX = 8;
 
-    private final NodeClient node;
+    private final WaitingClient node;
     private final Checkers checkers;
     private final SplittableRandom random;
     private final Deque<ItemKey> waiting = new ArrayDeque<>();
 
-    ExpiryClient(NodeClient node, Checkers checkers, SplittableRandom random) {
+    ExpiryClient(WaitingClient node, Checkers checkers, SplittableRandom random) {
         this.node = node;
         this.checkers = checkers;
         this.random = random;
@@ -61,7 +62,7 @@ final class ExpiryClient implements Client {
                                 number,
                                 number,
                                 expires);
-        Outcome outcome = node.call("UpdateItem", request).outcome();
+        Outcome outcome = Reply.of(node, "UpdateItem", request).outcome();
         checkers.stream().written(key, number, outcome);
         if (outcome == Outcome.DONE) {
             checkers.expiries().written(key, expires);

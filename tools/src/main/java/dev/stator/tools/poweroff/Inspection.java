@@ -3,6 +3,7 @@ package dev.stator.tools.poweroff;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.Node;
 import java.io.IOException;
@@ -40,7 +41,7 @@ record Inspection(Cluster cluster, Checkers checkers, StreamReader reader) {
                 "the stream differs from the table",
                 any,
                 node -> {
-                    reader.read(node::call);
+                    reader.read(node);
                     return checkers.stream().check(Table.read(node));
                 });
         for (Node member : cluster.nodes().members()) {
@@ -60,7 +61,7 @@ record Inspection(Cluster cluster, Checkers checkers, StreamReader reader) {
         cluster.await("the table cannot be read", any, this::checkHistories);
     }
 
-    private Optional<String> checkHistories(NodeClient node)
+    private Optional<String> checkHistories(WaitingClient node)
             throws FindingException, IOException, InterruptedException {
         long calledNanos = System.nanoTime();
         Map<ItemKey, ItemImage> images = new TreeMap<>();

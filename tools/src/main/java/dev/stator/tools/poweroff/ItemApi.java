@@ -1,5 +1,6 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
@@ -8,6 +9,7 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOutcome;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Calls on single items through one node, in the terms of the histories. Owned by one thread. */
-record ItemApi(NodeClient node) {
+record ItemApi(WaitingClient node) {
 
     /**
      * Makes a call.
@@ -25,7 +27,7 @@ record ItemApi(NodeClient node) {
      */
     Optional<ItemOutcome> call(ItemKey key, ItemCall call, long number, int paddingBytes)
             throws FindingException, InterruptedException {
-        NodeClient.Reply reply = node.call(operation(call), body(key, call, number, paddingBytes));
+        Reply reply = Reply.of(node, operation(call), body(key, call, number, paddingBytes));
         return switch (reply.outcome()) {
             case DONE -> Optional.of(outcome(call, reply.answer()));
             case CONDITION_FAILED -> Optional.of(new ItemOutcome.ConditionFailed());
@@ -47,7 +49,7 @@ record ItemApi(NodeClient node) {
                                         + text(put.getKey(), put.getValue(), number, 0, "")
                                         + "}")
                         .collect(Collectors.joining(","));
-        return switch (node.call("TransactWriteItems", "{\"TransactItems\":[" + actions + "]}")
+        return switch (Reply.of(node, "TransactWriteItems", "{\"TransactItems\":[" + actions + "]}")
                 .outcome()) {
             case DONE -> Optional.of(new ItemOutcome.Written(Optional.empty(), Optional.empty()));
             case CONDITION_FAILED, NOT_DONE -> Optional.empty();
@@ -80,7 +82,7 @@ record ItemApi(NodeClient node) {
         Map<String, AttributeValue> values = new TreeMap<>();
         if (call instanceof ItemCall.Put(ItemImage image, Guard _)) {
             Item item = ItemForm.item(key, image, number, paddingBytes);
-            text.append(",\"Item\":").append(Document.json(item.attributes()));
+            text.append(",\"Item\":").append(Table.json(item.attributes()));
         } else {
             text.append(",\"Key\":").append(Table.keyJson(key));
         }
@@ -107,12 +109,12 @@ record ItemApi(NodeClient node) {
             }
         }
         if (!values.isEmpty()) {
-            text.append(",\"ExpressionAttributeValues\":").append(Document.json(values));
+            text.append(",\"ExpressionAttributeValues\":").append(Table.json(values));
         }
         return text.append('}').toString();
     }
 
-    private static ItemOutcome outcome(ItemCall call, Document answer) throws FindingException {
+    private static ItemOutcome outcome(ItemCall call, Json answer) throws FindingException {
         return switch (call) {
             case ItemCall.Read _ -> new ItemOutcome.Seen(image(answer, "Item"));
             case ItemCall.Update _ ->
@@ -124,7 +126,9 @@ record ItemApi(NodeClient node) {
         };
     }
 
-    private static ItemImage image(Document answer, String member) throws FindingException {
-        return answer.get(member).itemIfPresent().map(ItemForm::image).orElse(ItemImage.ABSENT);
+    private static ItemImage image(Json answer, String member) throws FindingException {
+        return Table.itemIfPresent(answer.member(member))
+                .map(ItemForm::image)
+                .orElse(ItemImage.ABSENT);
     }
 }

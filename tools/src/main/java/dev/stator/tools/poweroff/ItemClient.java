@@ -6,6 +6,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +37,8 @@ final class ItemClient implements Client {
     /**
      * @param acknowledged is run for each write that is acknowledged
      */
-    ItemClient(NodeClient node, Checkers checkers, SplittableRandom random, Runnable acknowledged) {
+    ItemClient(
+            WaitingClient node, Checkers checkers, SplittableRandom random, Runnable acknowledged) {
         this.api = new ItemApi(node);
         this.checkers = checkers;
         this.random = random;

@@ -56,7 +56,7 @@ final class Splits {
                 "the throughput cannot be raised",
                 through,
                 node -> {
-                    node.askForText("UpdateTable", request);
+                    node.ask("UpdateTable", request);
                     return Optional.empty();
                 });
         raises = due;

@@ -1,5 +1,6 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.io.IOException;
 import java.util.List;
@@ -9,10 +10,10 @@ final class StreamClient implements Client {
     private static final long PAUSE_MILLIS = 200;
 
     private final StreamReader reader;
-    private final List<NodeClient> nodes;
+    private final List<WaitingClient> nodes;
     private int readings;
 
-    StreamClient(StreamReader reader, List<NodeClient> nodes) {
+    StreamClient(StreamReader reader, List<WaitingClient> nodes) {
         this.reader = reader;
         this.nodes = nodes;
     }
@@ -20,7 +21,7 @@ final class StreamClient implements Client {
     @Override
     public long step() throws FindingException, InterruptedException {
         try {
-            reader.read(nodes.get(readings++ % nodes.size())::call);
+            reader.read(nodes.get(readings++ % nodes.size()));
         } catch (IOException e) {
             // Faults explain it. The check at the end of the round requires that the stream can be
             // read.

@@ -1,5 +1,8 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.interchange.json.Json;
+import dev.stator.tools.client.StreamCalls;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.io.IOException;
 import java.time.Instant;
@@ -12,7 +15,6 @@ import java.util.Map;
  * ended. One thread at a time uses it.
  */
 final class StreamReader {
-    private static final String STREAMS = "DynamoDBStreams_20120810.";
 
     private static final Comparator<String> BY_VALUE =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
@@ -35,12 +37,6 @@ final class StreamReader {
         }
     }
 
-    /** Calls an operation of DynamoDB Streams. */
-    interface Api {
-        NodeClient.Reply call(String operation, String body)
-                throws FindingException, InterruptedException;
-    }
-
     StreamReader(String arn, Checkers checkers) {
         this.arn = arn;
         this.checkers = checkers;
@@ -51,46 +47,41 @@ final class StreamReader {
      *
      * @throws IOException at the first call that a fault makes fail; the next reading goes on there
      */
-    void read(Api api) throws FindingException, IOException, InterruptedException {
+    void read(WaitingClient node) throws FindingException, IOException, InterruptedException {
+        read((operation, body) -> {
+            Reply reply = Reply.of(node, operation, body);
+            if (reply.outcome() != Outcome.DONE) {
+                throw new IOException(operation + " fails");
+            }
+            return reply.answer();
+        });
+    }
+
+    void read(StreamCalls.Caller<IOException, FindingException> caller)
+            throws FindingException, IOException, InterruptedException {
+        StreamCalls<IOException, FindingException> stream = new StreamCalls<>(caller, arn);
         if (mayHaveNewShards) {
-            describe(api);
+            for (StreamCalls.Shard listed : stream.describe().shards()) {
+                shards.putIfAbsent(listed.id(), new Shard(listed.id(), listed.parentId()));
+            }
             mayHaveNewShards = false;
         }
         for (Shard shard : shards.values()) {
             Shard parent = shards.get(shard.parentId);
             if (!shard.ended && (parent == null ? shard.parentId.isEmpty() : parent.ended)) {
-                readPage(api, shard);
+                readPage(stream, shard);
             }
         }
     }
 
-    private void describe(Api api) throws FindingException, IOException, InterruptedException {
-        String from = "";
-        do {
-            Document page =
-                    ask(api, "DescribeStream", "{\"StreamArn\":\"%s\"%s}".formatted(arn, from))
-                            .get("StreamDescription");
-            for (Document shard : page.get("Shards").elements()) {
-                shards.computeIfAbsent(
-                        shard.get("ShardId").text(),
-                        id -> new Shard(id, shard.get("ParentShardId").text()));
-            }
-            String last = page.get("LastEvaluatedShardId").text();
-            from = last.isEmpty() ? "" : ",\"ExclusiveStartShardId\":\"" + last + "\"";
-        } while (!from.isEmpty());
-    }
-
-    private void readPage(Api api, Shard shard)
+    private void readPage(StreamCalls<IOException, FindingException> stream, Shard shard)
             throws FindingException, IOException, InterruptedException {
         if (shard.iterator.isEmpty()) {
-            String request =
-                    "{\"StreamArn\":\"%s\",\"ShardId\":\"%s\",\"ShardIteratorType\":\"TRIM_HORIZON\"}"
-                            .formatted(arn, shard.id);
-            shard.iterator = ask(api, "GetShardIterator", request).get("ShardIterator").text();
+            shard.iterator = stream.iterator(shard.id, "TRIM_HORIZON", "");
         }
-        Document page = ask(api, "GetRecords", "{\"ShardIterator\":\"" + shard.iterator + "\"}");
-        for (Document record : page.get("Records").elements()) {
-            String number = record.get("dynamodb").get("SequenceNumber").text();
+        StreamCalls.Page page = stream.records(shard.iterator);
+        for (Json record : page.records()) {
+            String number = StreamCalls.sequenceNumber(record);
             if (BY_VALUE.compare(number, shard.lastSequenceNumber) <= 0) {
                 throw new FindingException(
                         "sequence numbers do not rise in %s: %s follows %s"
@@ -101,17 +92,8 @@ final class StreamReader {
             checkers.stream().take(change);
             checkers.expiries().check(change, Instant.now().getEpochSecond());
         }
-        shard.iterator = page.get("NextShardIterator").text();
+        shard.iterator = page.nextIterator();
         shard.ended = shard.iterator.isEmpty();
         mayHaveNewShards |= shard.ended; // DescribeStream lists its children by now.
-    }
-
-    private static Document ask(Api api, String operation, String body)
-            throws FindingException, IOException, InterruptedException {
-        NodeClient.Reply reply = api.call(STREAMS + operation, body);
-        if (reply.outcome() != Outcome.DONE) {
-            throw new IOException(operation + " fails");
-        }
-        return reply.answer();
     }
 }

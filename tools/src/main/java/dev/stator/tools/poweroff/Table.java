@@ -1,13 +1,21 @@
 package dev.stator.tools.poweroff;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.JsonWriter;
+import dev.stator.interchange.json.TypedValues;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +35,36 @@ final class Table {
     }
 
     static String keyJson(ItemKey key) {
-        return Document.json(ItemForm.keyItem(key).attributes());
+        return json(ItemForm.keyItem(key).attributes());
+    }
+
+    /** Returns attributes in the JSON of the API. */
+    static String json(Map<String, AttributeValue> attributes) {
+        return new String(JsonWriter.bytes(target -> JsonWriter.write(attributes, target)), UTF_8);
+    }
+
+    /** Reads an item of an answer. One that no client can have written is a finding. */
+    static Item item(Json json) throws FindingException {
+        try {
+            Item item = json.item();
+            if (ItemForm.isUndamaged(item)) {
+                return item;
+            }
+        } catch (TypedValues.NotTypedException e) {
+            // The finding below shows it as it is.
+        }
+        throw new FindingException("an item that nobody has written: " + json.written());
+    }
+
+    static Optional<Item> itemIfPresent(Json json) throws FindingException {
+        return json.isPresent() ? Optional.of(item(json)) : Optional.empty();
     }
 
     /** Returns the number in an attribute; zero where there is none. */
     static long number(Item item, String attribute) {
-        return new Document(item.get(attribute)).number();
+        return item.get(attribute) instanceof AttributeValue.N(var number)
+                ? number.value().longValue()
+                : 0;
     }
 
     /** Returns an item for a message, without its padding. */
@@ -48,10 +80,9 @@ final class Table {
      * @return the ARN of the stream
      * @throws IOException until all steps are done
      */
-    static String create(NodeClient node)
-            throws FindingException, IOException, InterruptedException {
+    static String create(WaitingClient node) throws IOException, InterruptedException {
         String name = "{\"TableName\":\"" + NAME + "\"";
-        if (node.ask("ListTables", "{}").get("TableNames").elements().isEmpty()) {
+        if (node.ask("ListTables", "{}").member("TableNames").list().isEmpty()) {
             node.ask(
                     "CreateTable",
                     """
@@ -65,12 +96,12 @@ final class Table {
                     """
                             .formatted(NAME, INDEX));
         }
-        Document table = node.ask("DescribeTable", name + "}").get("Table");
-        if (!table.get("TableStatus").text().equals("ACTIVE")) {
-            throw new IOException("the table is " + table.get("TableStatus").text());
+        Json table = node.ask("DescribeTable", name + "}").member("Table");
+        if (!table.member("TableStatus").text().equals("ACTIVE")) {
+            throw new IOException("the table is " + table.member("TableStatus").text());
         }
-        Document expiry = node.ask("DescribeTimeToLive", name + "}").get("TimeToLiveDescription");
-        if (expiry.get("TimeToLiveStatus").text().equals("DISABLED")) {
+        Json expiry = node.ask("DescribeTimeToLive", name + "}").member("TimeToLiveDescription");
+        if (expiry.member("TimeToLiveStatus").text().equals("DISABLED")) {
             node.ask(
                     "UpdateTimeToLive",
                     name
@@ -78,11 +109,11 @@ final class Table {
                             + EXPIRES
                             + "\"}}");
         }
-        return table.get("LatestStreamArn").text();
+        return table.member("LatestStreamArn").text();
     }
 
     /** Reads the items from their leaders. */
-    static Map<ItemKey, Item> read(NodeClient node)
+    static Map<ItemKey, Item> read(WaitingClient node)
             throws FindingException, IOException, InterruptedException {
         Map<ItemKey, Item> items = new TreeMap<>();
         for (Item item : scan(node, ",\"ConsistentRead\":true")) {
@@ -95,31 +126,29 @@ final class Table {
     }
 
     /** Reads the items from the replicas that are nearest to the node. */
-    static List<Item> readReplicas(NodeClient node)
+    static List<Item> readReplicas(WaitingClient node)
             throws FindingException, IOException, InterruptedException {
         return scan(node, "");
     }
 
-    static List<Item> readIndex(NodeClient node)
+    static List<Item> readIndex(WaitingClient node)
             throws FindingException, IOException, InterruptedException {
         return scan(node, ",\"IndexName\":\"" + INDEX + "\"");
     }
 
-    private static List<Item> scan(NodeClient node, String options)
+    private static List<Item> scan(WaitingClient node, String options)
             throws FindingException, IOException, InterruptedException {
         List<Item> items = new ArrayList<>();
         String from = "";
         do {
-            Document page =
+            Json page =
                     node.ask("Scan", "{\"TableName\":\"%s\"%s%s}".formatted(NAME, options, from));
-            for (Document element : page.get("Items").elements()) {
-                items.add(element.item());
+            for (Json element : page.member("Items").list()) {
+                items.add(item(element));
             }
             from =
-                    page.get("LastEvaluatedKey")
-                            .itemIfPresent()
-                            .map(last ->
-                                    ",\"ExclusiveStartKey\":" + Document.json(last.attributes()))
+                    itemIfPresent(page.member("LastEvaluatedKey"))
+                            .map(last -> ",\"ExclusiveStartKey\":" + json(last.attributes()))
                             .orElse("");
         } while (!from.isEmpty());
         return items;

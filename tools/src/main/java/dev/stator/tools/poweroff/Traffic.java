@@ -1,6 +1,7 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.Node;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class Traffic {
     private final Progress progress;
     private final SplittableRandom seeds;
     private final List<Thread> threads = new ArrayList<>();
-    private final List<NodeClient> connections = new ArrayList<>();
+    private final List<WaitingClient> connections = new ArrayList<>();
     private volatile boolean stopped;
     private volatile @Nullable FindingException finding;
 
@@ -51,8 +52,8 @@ final class Traffic {
         start(new StreamClient(reader, nodes.stream().map(this::connect).toList()));
     }
 
-    private NodeClient connect(Node node) {
-        connections.add(new NodeClient(loop, node.endpoint()));
+    private WaitingClient connect(Node node) {
+        connections.add(node.connect(loop));
         return connections.getLast();
     }
 
@@ -89,7 +90,7 @@ final class Traffic {
             thread.join();
         }
         threads.clear();
-        connections.forEach(NodeClient::close);
+        connections.forEach(WaitingClient::close);
         connections.clear();
     }
 }

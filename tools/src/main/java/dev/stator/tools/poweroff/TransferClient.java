@@ -1,8 +1,10 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Makes transfers, and reads all accounts in one transaction now and then. */
-record TransferClient(NodeClient node, Checkers checkers, SplittableRandom random)
+record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom random)
         implements Client {
     private static final int ATTEMPTS_MAX = 3;
     private static final int AMOUNT_MAX = 1_000;
@@ -39,12 +41,13 @@ record TransferClient(NodeClient node, Checkers checkers, SplittableRandom rando
                                                 Table.NAME,
                                                 Table.keyJson(Transfer.account(account))))
                         .collect(Collectors.joining(","));
-        NodeClient.Reply reply =
-                node.call("TransactGetItems", "{\"TransactItems\":[" + gets + "]}");
+        Reply reply = Reply.of(node, "TransactGetItems", "{\"TransactItems\":[" + gets + "]}");
         if (reply.outcome() == Outcome.DONE) {
             List<Long> balances = new ArrayList<>();
-            for (Document response : reply.answer().get("Responses").elements()) {
-                balances.add(Transfer.balance(response.get("Item").itemIfPresent().orElse(null)));
+            for (Json response : reply.answer().member("Responses").list()) {
+                balances.add(
+                        Transfer.balance(
+                                Table.itemIfPresent(response.member("Item")).orElse(null)));
             }
             TransferChecker.checkAudit(balances);
         }
@@ -65,11 +68,11 @@ record TransferClient(NodeClient node, Checkers checkers, SplittableRandom rando
 
     /** Repeats the request under its token, also some that are done: it must take effect once. */
     private Outcome send(String request) throws FindingException, InterruptedException {
-        Outcome outcome = node.call("TransactWriteItems", request).outcome();
+        Outcome outcome = Reply.of(node, "TransactWriteItems", request).outcome();
         boolean repeats =
                 outcome == Outcome.UNKNOWN || (outcome == Outcome.DONE && random.nextInt(8) == 0);
         for (int attempts = 1; repeats && attempts < ATTEMPTS_MAX; attempts++) {
-            if (node.call("TransactWriteItems", request).outcome() == Outcome.DONE) {
+            if (Reply.of(node, "TransactWriteItems", request).outcome() == Outcome.DONE) {
                 return Outcome.DONE;
             }
         }
@@ -87,7 +90,7 @@ record TransferClient(NodeClient node, Checkers checkers, SplittableRandom rando
                         add(transfer.from(), -transfer.amount(), number),
                         add(transfer.to(), transfer.amount(), number),
                         Table.NAME,
-                        Document.json(
+                        Table.json(
                                 ItemForm.item(transfer.receipt(), image, number, 0).attributes()));
     }
 

@@ -2,7 +2,7 @@ package dev.stator.tools.report;
 
 import static dev.stator.tools.report.AvailabilityTable.time;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;

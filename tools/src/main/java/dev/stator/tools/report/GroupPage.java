@@ -1,14 +1,8 @@
 package dev.stator.tools.report;
 
-import java.util.ArrayList;
+import dev.stator.interchange.json.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * One answer of ListGroups.
@@ -16,7 +10,6 @@ import tools.jackson.core.json.JsonFactory;
  * @param last the group behind which the next page begins; empty on the last page
  */
 public record GroupPage(List<Group> groups, Optional<String> last) {
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     /**
      * A group.
@@ -33,46 +26,26 @@ public record GroupPage(List<Group> groups, Optional<String> last) {
     public record Replica(String node, String role, long missingEntries, String state) {}
 
     public static GroupPage of(String json) {
-        List<Group> groups = new ArrayList<>();
-        Map<String, String> group = new TreeMap<>();
-        Map<String, String> member = new TreeMap<>();
-        List<Replica> members = new ArrayList<>();
-        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
-            boolean inMember = false;
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.START_ARRAY) {
-                    inMember = "Members".equals(parser.currentName());
-                } else if (token == JsonToken.END_ARRAY) {
-                    inMember = false;
-                } else if (token.isScalarValue()) {
-                    (inMember ? member : group).put(parser.currentName(), parser.getString());
-                } else if (token == JsonToken.END_OBJECT && inMember) {
-                    members.add(replica(member));
-                    member.clear();
-                } else if (token == JsonToken.END_OBJECT && group.containsKey("Group")) {
-                    groups.add(group(group, List.copyOf(members)));
-                    group.clear();
-                    members.clear();
-                }
-            }
-        }
-        return new GroupPage(groups, Optional.ofNullable(group.get("LastGroup")));
+        Json page = Json.parse(json);
+        return new GroupPage(
+                page.member("Groups").list().stream().map(GroupPage::group).toList(),
+                Optional.of(page.member("LastGroup")).filter(Json::isPresent).map(Json::text));
     }
 
-    private static Group group(Map<String, String> fields, List<Replica> members) {
-        String table = fields.getOrDefault("Table", "");
+    private static Group group(Json group) {
+        String table = group.member("Table").text();
         return new Group(
-                fields.getOrDefault("Group", ""),
+                group.member("Group").text(),
                 table.isEmpty() ? "(metadata)" : table,
-                fields.getOrDefault("Leader", ""),
-                members);
+                group.member("Leader").text(),
+                group.member("Members").list().stream().map(GroupPage::replica).toList());
     }
 
-    private static Replica replica(Map<String, String> fields) {
+    private static Replica replica(Json member) {
         return new Replica(
-                fields.getOrDefault("Node", ""),
-                fields.getOrDefault("Role", "STORAGE"),
-                Long.parseLong(fields.getOrDefault("MissingEntries", "0")),
-                fields.getOrDefault("State", ""));
+                member.member("Node").text(),
+                member.member("Role").textOr("STORAGE"),
+                member.member("MissingEntries").number(),
+                member.member("State").text());
     }
 }

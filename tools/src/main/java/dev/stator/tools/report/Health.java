@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -80,9 +80,7 @@ public final class Health {
     public static Health of(NodePage nodes) {
         Health health = new Health(nodes);
         List<NodePage.Node> memDs =
-                nodes.nodes().stream()
-                        .filter(node -> node.text("Roles").contains("memds"))
-                        .toList();
+                nodes.nodes().stream().filter(node -> node.roles().contains("memds")).toList();
         if (!memDs.isEmpty() && memDs.stream().noneMatch(NodePage.Node::answers)) {
             health.note(Kind.NO_MEMDS, "", "routers cannot find tables");
         }

@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

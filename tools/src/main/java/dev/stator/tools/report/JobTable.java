@@ -1,9 +1,9 @@
 package dev.stator.tools.report;
 
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** The answer of ListJobs, for people to read: a line for each job. */
@@ -11,9 +11,9 @@ public final class JobTable {
     private static final String ROW = "%-6s %-9s %-20s %5s %12s %10s  %s";
     private static final double MIB = 1 << 20;
 
-    private final List<Map<String, String>> jobs;
+    private final List<Json> jobs;
 
-    private JobTable(List<Map<String, String>> jobs) {
+    private JobTable(List<Json> jobs) {
         this.jobs = jobs;
     }
 
@@ -21,7 +21,7 @@ public final class JobTable {
      * @param json an object with the member Jobs, a list of objects
      */
     public static JobTable of(String json) {
-        return new JobTable(FlatObjects.of(json));
+        return new JobTable(Json.parse(json).member("Jobs").list());
     }
 
     /**
@@ -30,27 +30,33 @@ public final class JobTable {
     public JobTable restoring(String target, Optional<String> account) {
         return new JobTable(
                 jobs.reversed().stream()
-                        .filter(job -> target.equals(job.get("Target")))
+                        .filter(job -> target.equals(job.member("Target").text()))
                         .filter(job ->
-                                account.isEmpty() || account.get().equals(job.get("Account")))
+                                account.isEmpty()
+                                        || account.get().equals(job.member("Account").text()))
                         .limit(1)
                         .toList());
     }
 
     /** Returns whether there are jobs, and all have ended. */
     public boolean haveEnded() {
-        return !jobs.isEmpty() && jobs.stream().allMatch(job -> job.containsKey("Ended"));
+        return !jobs.isEmpty() && jobs.stream().allMatch(job -> job.member("Ended").isPresent());
     }
 
     /** Returns whether a job has failed or was cancelled. */
     public boolean hasFailure() {
         return jobs.stream()
-                .anyMatch(job -> job.containsKey("Ended") && !"DONE".equals(job.get("State")));
+                .anyMatch(job ->
+                        job.member("Ended").isPresent()
+                                && !"DONE".equals(job.member("State").text()));
     }
 
     /** Returns a line for each job that has not ended. */
     public List<String> unfinished() {
-        return jobs.stream().filter(job -> !job.containsKey("Ended")).map(JobTable::row).toList();
+        return jobs.stream()
+                .filter(job -> !job.member("Ended").isPresent())
+                .map(JobTable::row)
+                .toList();
     }
 
     public String forPeople() {
@@ -60,29 +66,35 @@ public final class JobTable {
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String row(Map<String, String> job) {
-        String detail = job.getOrDefault("Detail", "");
+    private static String row(Json job) {
+        String detail = job.member("Detail").text();
         return ROW.formatted(
-                job.get("Job"),
-                job.getOrDefault("State", "").toLowerCase(Locale.ROOT),
-                job.getOrDefault("Started", "").replaceFirst("\\.\\d+", ""),
-                job.containsKey("Percent") ? job.get("Percent") + "%" : "-",
-                job.get("Items"),
-                String.format(
-                        Locale.ROOT, "%.1f", Long.parseLong(job.getOrDefault("Bytes", "0")) / MIB),
+                job.member("Job").text(),
+                job.member("State").text().toLowerCase(Locale.ROOT),
+                job.member("Started").text().replaceFirst("\\.\\d+", ""),
+                job.member("Percent").isPresent() ? job.member("Percent").text() + "%" : "-",
+                job.member("Items").text(),
+                String.format(Locale.ROOT, "%.1f", job.member("Bytes").number() / MIB),
                 subject(job) + (detail.isEmpty() ? "" : ": " + detail));
     }
 
-    private static String subject(Map<String, String> job) {
-        String kind = job.getOrDefault("Kind", "").toLowerCase(Locale.ROOT);
+    private static String subject(Json job) {
+        String kind = job.member("Kind").text().toLowerCase(Locale.ROOT);
         if (kind.equals("export") || kind.equals("import")) {
             String errors =
-                    job.containsKey("Errors") ? " (" + job.get("Errors") + " not imported)" : "";
-            return "%s %s to %s%s".formatted(kind, job.get("Source"), job.get("Target"), errors);
+                    job.member("Errors").isPresent()
+                            ? " (" + job.member("Errors").text() + " not imported)"
+                            : "";
+            return "%s %s to %s%s"
+                    .formatted(
+                            kind, job.member("Source").text(), job.member("Target").text(), errors);
         }
         return kind.equals("restore")
                 ? "restore %s to %s as %s"
-                        .formatted(job.get("Source"), job.get("RestoreTime"), job.get("Target"))
+                        .formatted(
+                                job.member("Source").text(),
+                                job.member("RestoreTime").text(),
+                                job.member("Target").text())
                 : kind;
     }
 }

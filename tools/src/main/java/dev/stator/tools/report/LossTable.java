@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.report.Problem.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

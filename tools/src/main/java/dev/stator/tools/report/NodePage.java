@@ -1,9 +1,8 @@
 package dev.stator.tools.report;
 
+import dev.stator.interchange.json.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The answer of ListNodes.
@@ -12,13 +11,17 @@ import java.util.stream.Stream;
  */
 public record NodePage(List<Node> nodes, Optional<String> heardBy) {
     /** A node, by the names of its members in JSON. */
-    public record Node(Map<String, String> fields) {
+    public record Node(Json fields) {
         String text(String name) {
-            return fields.getOrDefault(name, "");
+            return fields.member(name).text();
         }
 
         long number(String name) {
-            return Long.parseLong(fields.getOrDefault(name, "0"));
+            return fields.member(name).number();
+        }
+
+        List<String> roles() {
+            return fields.member("Roles").texts("");
         }
 
         String name() {
@@ -27,26 +30,21 @@ public record NodePage(List<Node> nodes, Optional<String> heardBy) {
 
         /** Servers of earlier versions tell only the state. */
         boolean answers() {
-            return fields.containsKey("Answers")
+            return fields.member("Answers").isPresent()
                     ? text("Answers").equals("true")
                     : !text("State").equals("AWAY");
         }
 
         boolean toldItsReplicas() {
-            return fields.containsKey("WholeReplicas");
+            return fields.member("WholeReplicas").isPresent();
         }
     }
 
     public static NodePage of(String json) {
-        List<Map<String, String>> objects = FlatObjects.of(json);
+        Json page = Json.parse(json);
         return new NodePage(
-                objects.stream()
-                        .filter(fields -> fields.containsKey("Name"))
-                        .map(Node::new)
-                        .toList(),
-                objects.stream()
-                        .flatMap(fields -> Stream.ofNullable(fields.get("HeardBy")))
-                        .findAny());
+                page.member("Nodes").list().stream().map(Node::new).toList(),
+                Optional.of(page.member("HeardBy")).filter(Json::isPresent).map(Json::text));
     }
 
     /** Says in one clause whom the asked node hears. */

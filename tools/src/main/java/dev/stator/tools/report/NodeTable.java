@@ -1,9 +1,9 @@
 package dev.stator.tools.report;
 
+import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** The answer of ListNodes, for people to read. */
 public final class NodeTable {
@@ -40,19 +40,19 @@ public final class NodeTable {
     }
 
     private static String row(NodePage.Node node, boolean isAsHeard) {
-        Map<String, String> fields = node.fields();
+        Json fields = node.fields();
         boolean isUncounted = isAsHeard && !node.toldItsReplicas();
         return ROW.formatted(
                 node.name(),
                 node.text("Zone"),
                 node.text("State").toLowerCase(Locale.ROOT),
                 isUncounted ? "-" : node.text("Replicas"),
-                fields.getOrDefault("WholeReplicas", node.answers() ? "-" : "away"),
+                fields.member("WholeReplicas").textOr(node.answers() ? "-" : "away"),
                 isUncounted ? "-" : node.text("Leads"),
-                fields.getOrDefault("Rack", "-"),
+                fields.member("Rack").textOr("-"),
                 free(node),
-                fields.containsKey("LoadPercent") ? node.text("LoadPercent") + "%" : "-",
-                node.text("Roles"));
+                fields.member("LoadPercent").isPresent() ? node.text("LoadPercent") + "%" : "-",
+                String.join(", ", node.roles()));
     }
 
     private static String free(NodePage.Node node) {

@@ -1,5 +1,6 @@
 package dev.stator.tools.report;
 
+import dev.stator.interchange.json.Json;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,15 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** The answers of ListPartitions, page after page: by partition, or summed up by table. */
 public final class PartitionTable {
-    private static final JsonFactory FACTORY = new JsonFactory();
+
     private static final String PARTITION_ROW = "%-30s %-8s %-17s %-12s %10s %12s %8s %8s  %s";
     private static final String TABLE_ROW = "%-30s %10s %10s %12s %8s %8s %4s %9s";
     private static final List<String> NUMBERS =
@@ -37,20 +34,17 @@ public final class PartitionTable {
      * @return the group behind which the next one begins; empty after the last
      */
     public Optional<String> add(String json) {
-        Map<String, Object> members = new LinkedHashMap<>();
-        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isScalarValue()) {
-                    members.put(
-                            parser.currentName(),
-                            token.isNumeric() ? parser.getLongValue() : parser.getString());
-                } else if (token == JsonToken.END_OBJECT && members.containsKey("Group")) {
-                    partitions.add(members);
-                    members = new LinkedHashMap<>();
-                }
+        Json page = Json.parse(json);
+        for (Json partition : page.member("Partitions").list()) {
+            Map<String, Object> members = new LinkedHashMap<>();
+            for (Json.Member member : ((Json.Obj) partition).members()) {
+                Json value = member.value();
+                members.put(
+                        member.name(), value instanceof Json.Raw ? value.number() : value.text());
             }
+            partitions.add(members);
         }
-        return Optional.ofNullable(members.get("LastGroup")).map(Object::toString);
+        return Optional.of(page.member("LastGroup")).filter(Json::isPresent).map(Json::text);
     }
 
     /** Leaves the partitions of other tables out; returns whether any are left. */
@@ -161,7 +155,7 @@ public final class PartitionTable {
 
     private static String json(String name, Collection<Map<String, Object>> rows) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+        try (JsonGenerator out = Json.FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             out.writeStartObject();
             out.writeArrayPropertyStart(name);
             for (Map<String, Object> row : rows) {

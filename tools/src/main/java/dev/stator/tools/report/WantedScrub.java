@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -3,10 +3,10 @@ package dev.stator.tools.transfer;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.files.DescribedTable;
 import dev.stator.interchange.json.Documents;
+import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +14,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * Creates a table as the {@code schema.json} of a recovered folder defines it.
@@ -43,7 +40,7 @@ final class DumpedTable {
             String setting, String operation, AttributesBuilder request, Check isDone) {}
 
     private interface Check {
-        boolean of(@Nullable AttributeValue description)
+        boolean of(Json description)
                 throws RefusedException, TransferException, InterruptedException;
     }
 
@@ -103,7 +100,7 @@ final class DumpedTable {
      */
     List<String> complete(PatientClient client) throws TransferException, InterruptedException {
         try {
-            String arn = Documents.text(awaitActive(client), "TableArn");
+            String arn = awaitActive(client).member("TableArn").text();
             for (Step step : steps(client, arn)) {
                 run(step, client);
             }
@@ -123,9 +120,8 @@ final class DumpedTable {
                             "UpdateTable",
                             members("BillingMode", "ProvisionedThroughput"),
                             table ->
-                                    Documents.text(
-                                                    Documents.member(table, "BillingModeSummary"),
-                                                    "BillingMode")
+                                    table.at("/BillingModeSummary/BillingMode")
+                                            .text()
                                             .equals(PROVISIONED)));
         }
         Documents.elements(wanted, GLOBAL_INDEXES).forEach(index -> steps.add(stepOfIndex(index)));
@@ -133,9 +129,9 @@ final class DumpedTable {
                 List.of("OnDemandThroughput", "StreamSpecification", "DeletionProtectionEnabled")) {
             Check isDone =
                     table ->
-                            Objects.equals(
-                                    Documents.member(table, member),
-                                    Documents.member(wanted, member));
+                            table.member(member)
+                                    .document()
+                                    .equals(Documents.member(wanted, member));
             steps.add(new Step(member, "UpdateTable", members(member), isDone));
         }
         steps.add(repeatable("WarmThroughput", "UpdateTable"));
@@ -161,9 +157,7 @@ final class DumpedTable {
                 "index " + Shown.text(indexName),
                 "UpdateTable",
                 request,
-                table ->
-                        Documents.elements(table, GLOBAL_INDEXES).stream()
-                                .anyMatch(it -> Documents.text(it, "IndexName").equals(indexName)));
+                table -> table.member(GLOBAL_INDEXES).texts("/IndexName").contains(indexName));
     }
 
     private Step repeatable(String member, String operation) {
@@ -180,8 +174,10 @@ final class DumpedTable {
 
     private boolean expires(PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
-        AttributeValue state = ask("DescribeTimeToLive", "TimeToLiveDescription", client);
-        return Documents.text(state, "TimeToLiveStatus").startsWith("ENABL");
+        return client.call("DescribeTimeToLive", encode(members()))
+                .at("/TimeToLiveDescription/TimeToLiveStatus")
+                .text()
+                .startsWith("ENABL");
     }
 
     private void run(Step step, PatientClient client)
@@ -205,27 +201,17 @@ final class DumpedTable {
     }
 
     /** Returns the description, once the table and its global indexes are ACTIVE. */
-    private @Nullable AttributeValue awaitActive(PatientClient client)
+    private Json awaitActive(PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
         while (true) {
-            AttributeValue table = ask("DescribeTable", "Table", client);
+            Json table = TableKeys.describe(name, client);
             client.succeeded();
-            if (Documents.text(table, "TableStatus").equals("ACTIVE")
-                    && Documents.elements(table, GLOBAL_INDEXES).stream()
-                            .allMatch(it -> Documents.text(it, "IndexStatus").equals("ACTIVE"))) {
+            if (table.member("TableStatus").text().equals("ACTIVE")
+                    && table.member(GLOBAL_INDEXES).texts("/IndexStatus").stream()
+                            .allMatch("ACTIVE"::equals)) {
                 return table;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-    }
-
-    private @Nullable AttributeValue ask(String operation, String member, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
-        try {
-            return Documents.member(
-                    Documents.read(client.call(operation, encode(members()))), member);
-        } catch (Documents.MalformedException e) {
-            throw new TransferException("the answer to " + operation + " is no JSON", e);
         }
     }
 
@@ -241,10 +227,6 @@ final class DumpedTable {
     }
 
     private static byte[] encode(AttributesBuilder request) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        try (JsonGenerator json = JsonWriter.to(body)) {
-            JsonWriter.writeDocument(request.toMap(), json);
-        }
-        return body.toByteArray();
+        return JsonWriter.bytes(json -> JsonWriter.writeDocument(request.toMap(), json));
     }
 }

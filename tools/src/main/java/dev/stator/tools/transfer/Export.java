@@ -1,11 +1,8 @@
 package dev.stator.tools.transfer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.stator.interchange.json.Documents;
+import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.interchange.json.TypedValues;
-import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.tools.client.ClientLoop;
 import java.io.ByteArrayOutputStream;
@@ -163,43 +160,23 @@ public final class Export {
      */
     private record Page(List<Item> items, String nextPosition, double readUnits) {}
 
-    private static Page page(byte[] answer) throws TransferException {
+    private static Page page(Json answer) throws TransferException {
+        if (!(answer.member("Items") instanceof Json.Arr(List<Json> elements))) {
+            throw TransferException.ofAnswer(answer.written());
+        }
+        List<Item> items = new ArrayList<>(elements.size());
         try {
-            if (Documents.read(answer) instanceof AttributeValue.M(var page)
-                    && page.get("Items") instanceof AttributeValue.L(var elements)) {
-                List<Item> items = new ArrayList<>(elements.size());
-                for (AttributeValue element : elements) {
-                    if (!(element instanceof AttributeValue.M(var attributes))) {
-                        throw new TransferException("an answer that is none: an item is no object");
-                    }
-                    items.add(TypedValues.item(attributes));
-                }
-                return new Page(
-                        items,
-                        position(page.get("LastEvaluatedKey")),
-                        units(page.get("ConsumedCapacity")));
+            for (Json element : elements) {
+                items.add(element.item());
             }
-        } catch (Documents.MalformedException | TypedValues.NotTypedException e) {
-            throw new TransferException("an answer that is none: " + e.getMessage(), e);
+        } catch (TypedValues.NotTypedException e) {
+            throw TransferException.ofAnswer(String.valueOf(e.getMessage()));
         }
-        throw new TransferException("an answer that is none: " + new String(answer, UTF_8));
-    }
-
-    private static String position(@Nullable AttributeValue lastKey) {
-        if (!(lastKey instanceof AttributeValue.M(var attributes)) || attributes.isEmpty()) {
-            return ExportState.AT_END;
-        }
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try (JsonGenerator json = JsonWriter.to(text)) {
-            JsonWriter.writeDocument(lastKey, json);
-        }
-        return text.toString(UTF_8);
-    }
-
-    private static double units(@Nullable AttributeValue consumed) {
-        return consumed instanceof AttributeValue.M(var members)
-                        && members.get("CapacityUnits") instanceof AttributeValue.N(var units)
-                ? units.value().doubleValue()
-                : 0;
+        Json lastKey = answer.member("LastEvaluatedKey");
+        String units = answer.at("/ConsumedCapacity/CapacityUnits").text();
+        return new Page(
+                items,
+                lastKey.hasValues() ? lastKey.written() : ExportState.AT_END,
+                units.isEmpty() ? 0 : Double.parseDouble(units));
     }
 }

@@ -2,9 +2,8 @@ package dev.stator.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.json.Documents;
+import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.TypedValues;
-import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import java.io.ByteArrayOutputStream;
@@ -189,39 +188,25 @@ final class Lane {
             body.writeBytes(rows.get(i).request());
         }
         body.writeBytes("]}}".getBytes(UTF_8));
-        byte[] answer = client.call("BatchWriteItem", body.toByteArray());
-        try {
-            return unprocessed(answer);
-        } catch (Documents.MalformedException | TypedValues.NotTypedException e) {
-            throw new TransferException("an answer that is none: " + new String(answer, UTF_8), e);
-        }
+        return unprocessed(client.call("BatchWriteItem", body.toByteArray()));
     }
 
-    private Set<PlacementKey> unprocessed(byte[] answer)
-            throws Documents.MalformedException, TypedValues.NotTypedException {
+    private Set<PlacementKey> unprocessed(Json answer) throws TransferException {
         Set<PlacementKey> keys = new HashSet<>();
-        if (!(Documents.read(answer) instanceof AttributeValue.M(var members))
-                || !(members.get("UnprocessedItems") instanceof AttributeValue.M(var tables))) {
+        if (!(answer.member("UnprocessedItems") instanceof Json.Obj(List<Json.Member> tables))) {
             return keys;
         }
-        for (AttributeValue requests : tables.values()) {
-            if (requests instanceof AttributeValue.L(var elements)) {
-                for (AttributeValue element : elements) {
-                    keys.add(keyOf(element));
+        try {
+            for (Json.Member requests : tables) {
+                for (Json request : requests.value().list()) {
+                    Json put = request.at("/PutRequest/Item");
+                    Item item = (put.isPresent() ? put : request.at("/DeleteRequest/Key")).item();
+                    keys.add(table.schema().placementKey(item));
                 }
             }
+        } catch (TypedValues.NotTypedException e) {
+            throw TransferException.ofAnswer(answer.written());
         }
         return keys;
-    }
-
-    private PlacementKey keyOf(AttributeValue request) throws TypedValues.NotTypedException {
-        // {"PutRequest":{"Item":{…}}} or {"DeleteRequest":{"Key":{…}}}
-        if (request instanceof AttributeValue.M(var kinds)
-                && kinds.firstEntry().getValue() instanceof AttributeValue.M(var content)
-                && content.firstEntry().getValue() instanceof AttributeValue.M(var attributes)) {
-            Item item = TypedValues.item(attributes);
-            return table.schema().placementKey(item);
-        }
-        throw new IllegalStateException("an unprocessed request that is none: " + request);
     }
 }

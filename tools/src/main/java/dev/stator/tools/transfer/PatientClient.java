@@ -1,5 +1,6 @@
 package dev.stator.tools.transfer;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.client.Backoff;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.WaitingClient;
@@ -34,7 +35,7 @@ final class PatientClient implements AutoCloseable {
      * @throws RefusedException if the same request would be refused again
      * @throws TransferException if the server has done nothing for long
      */
-    byte[] call(String operation, byte[] body)
+    Json call(String operation, byte[] body)
             throws RefusedException, TransferException, InterruptedException {
         while (true) {
             String problem;
@@ -46,7 +47,8 @@ final class PatientClient implements AutoCloseable {
                     patience.answered();
                 }
                 if (response.isSuccess()) {
-                    return response.body();
+                    return Json.of(response.body())
+                            .orElseThrow(() -> TransferException.ofAnswer(response.text()));
                 }
                 String message = response.message() + credentials.remarkOn(response.errorType());
                 isThrottled = response.isThrottled();

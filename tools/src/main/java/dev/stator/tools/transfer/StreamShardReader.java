@@ -1,6 +1,7 @@
 package dev.stator.tools.transfer;
 
-import dev.stator.model.AttributeValue;
+import dev.stator.interchange.json.Json;
+import dev.stator.tools.client.StreamCalls;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
  * output, pauses for long; the reader then finds its position again.
  */
 final class StreamShardReader {
-    private final StreamCalls stream;
+    private final StreamCalls<RefusedException, TransferException> stream;
     private final String shardId;
     private final Consumer<String> notes;
 
@@ -30,7 +31,10 @@ final class StreamShardReader {
     private boolean isPassingOver;
 
     StreamShardReader(
-            StreamCalls stream, String shardId, Optional<Instant> since, Consumer<String> notes)
+            StreamCalls<RefusedException, TransferException> stream,
+            String shardId,
+            Optional<Instant> since,
+            Consumer<String> notes)
             throws InterruptedException, TransferException, RefusedException {
         this.stream = stream;
         this.shardId = shardId;
@@ -53,7 +57,7 @@ final class StreamShardReader {
      *
      * @throws TransferException also if records were trimmed before they were read
      */
-    List<AttributeValue> next() throws InterruptedException, TransferException, RefusedException {
+    List<Json> next() throws InterruptedException, TransferException, RefusedException {
         isPassingOver = false;
         try {
             return hasEnded() ? List.of() : read();
@@ -78,8 +82,7 @@ final class StreamShardReader {
         }
     }
 
-    private List<AttributeValue> read()
-            throws InterruptedException, TransferException, RefusedException {
+    private List<Json> read() throws InterruptedException, TransferException, RefusedException {
         StreamCalls.Page page;
         try {
             page = stream.records(iterator);
@@ -91,21 +94,26 @@ final class StreamShardReader {
             return List.of();
         }
         iterator = page.nextIterator();
-        List<AttributeValue> records = page.records();
+        List<Json> records = page.records();
         if (records.isEmpty()) {
             return records;
         }
         lastNumber = StreamCalls.sequenceNumber(records.getLast());
         if (isCatchingUp) {
             long seconds = since.orElseThrow().getEpochSecond();
-            records =
-                    records.stream()
-                            .dropWhile(record -> StreamCalls.isBefore(record, seconds))
-                            .toList();
+            records = records.stream().dropWhile(record -> isBefore(record, seconds)).toList();
             isCatchingUp = records.isEmpty();
             isPassingOver = records.isEmpty();
         }
         return records;
+    }
+
+    /** Returns whether a record says that it was made before a time, in seconds since 1970. */
+    private static boolean isBefore(Json record, long seconds) {
+        Json time = record.at("/dynamodb/ApproximateCreationDateTime");
+        return time instanceof Json.Raw
+                && time.hasValues()
+                && Double.parseDouble(time.text()) < seconds;
     }
 
     /**

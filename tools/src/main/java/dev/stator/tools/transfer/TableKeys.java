@@ -2,19 +2,15 @@ package dev.stator.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.json.Documents;
-import dev.stator.interchange.json.JsonWriter;
-import dev.stator.model.AttributeValue;
+import dev.stator.interchange.json.Json;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ScalarType;
-import java.io.ByteArrayOutputStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * What a transfer needs to know of a table.
@@ -32,12 +28,13 @@ record TableKeys(
     /** Asks the server. */
     static TableKeys of(String table, PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
-        byte[] answer = client.call("DescribeTable", named(table));
-        try {
-            return read(table, Documents.member(Documents.read(answer), "Table"));
-        } catch (Documents.MalformedException e) {
-            throw new TransferException("an answer that is none: " + new String(answer, UTF_8), e);
-        }
+        return read(table, describe(table, client));
+    }
+
+    static Json describe(String table, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        Json request = new Json.Obj(List.of(new Json.Member("TableName", new Json.Text(table))));
+        return client.call("DescribeTable", request.written().getBytes(UTF_8)).member("Table");
     }
 
     /** The types of the attributes of a key, in its order. */
@@ -63,44 +60,34 @@ record TableKeys(
         }
     }
 
-    private static byte[] named(String table) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        try (JsonGenerator json = JsonWriter.to(body)) {
-            json.writeStartObject();
-            json.writeStringProperty("TableName", table);
-            json.writeEndObject();
-        }
-        return body.toByteArray();
-    }
-
-    private static TableKeys read(String table, @Nullable AttributeValue description) {
+    private static TableKeys read(String table, Json description) {
         SequencedMap<String, ScalarType> types = new LinkedHashMap<>();
-        for (AttributeValue each : Documents.elements(description, "AttributeDefinitions")) {
+        for (Json each : description.member("AttributeDefinitions").list()) {
             types.put(
-                    Documents.text(each, "AttributeName"),
-                    ScalarType.valueOf(Documents.text(each, "AttributeType")));
+                    each.member("AttributeName").text(),
+                    ScalarType.valueOf(each.member("AttributeType").text()));
         }
         KeyAttribute partitionKey = null;
         KeyAttribute sortKey = null;
-        for (AttributeValue each : Documents.elements(description, "KeySchema")) {
-            String name = Documents.text(each, "AttributeName");
+        for (Json each : description.member("KeySchema").list()) {
+            String name = each.member("AttributeName").text();
             KeyAttribute key = new KeyAttribute(name, types.getOrDefault(name, ScalarType.S));
-            if (Documents.text(each, "KeyType").equals("HASH")) {
+            if (each.member("KeyType").text().equals("HASH")) {
                 partitionKey = key;
             } else {
                 sortKey = key;
             }
         }
         if (partitionKey == null) {
-            throw new IllegalStateException("a table without a key: " + description);
+            throw new IllegalStateException("a table without a key: " + description.written());
         }
-        boolean isActive = Documents.text(description, "TableStatus").equals("ACTIVE");
+        boolean isActive = description.member("TableStatus").text().equals("ACTIVE");
         return new TableKeys(
                 table,
                 new KeySchema(partitionKey, sortKey),
                 types,
                 isActive,
-                Documents.text(description, "TableArn"),
-                Documents.text(description, "TableId"));
+                description.member("TableArn").text(),
+                description.member("TableId").text());
     }
 }

@@ -1,10 +1,13 @@
 package dev.stator.tools.transfer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonWriter;
-import dev.stator.model.AttributeValue;
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.transfer.StreamCalls.Description;
-import dev.stator.tools.transfer.StreamCalls.Shard;
+import dev.stator.tools.client.StreamCalls;
+import dev.stator.tools.client.StreamCalls.Description;
+import dev.stator.tools.client.StreamCalls.Shard;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -64,7 +67,13 @@ public final class Tail {
         try (ClientLoop loop = new ClientLoop(plan.authorities());
                 PatientClient streams =
                         new Server(loop, plan.streams(), plan.credentials()).client()) {
-            StreamCalls stream = new StreamCalls(streams, streamArn(loop));
+            StreamCalls.Caller<RefusedException, TransferException> caller =
+                    (operation, body) -> {
+                        Json answer = streams.call(operation, body.getBytes(UTF_8));
+                        streams.succeeded();
+                        return answer;
+                    };
+            var stream = new StreamCalls<>(caller, streamArn(loop));
             begin(stream);
             follow(stream);
         } catch (RefusedException e) {
@@ -76,16 +85,18 @@ public final class Tail {
             throws InterruptedException, TransferException, RefusedException {
         try (PatientClient client =
                 new Server(loop, plan.endpoint(), plan.credentials()).client()) {
-            return StreamCalls.streamOf(plan.table(), client)
-                    .orElseThrow(() ->
-                            new TransferException(
-                                    "table "
-                                            + plan.table()
-                                            + " has no stream; enable one: aws dynamodb update-table --table-name "
-                                            + plan.table()
-                                            + " --stream-specification"
-                                            + " StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES --endpoint-url "
-                                            + plan.endpoint().uri()));
+            Json table = TableKeys.describe(plan.table(), client);
+            if (!table.member("StreamSpecification").isPresent()) {
+                throw new TransferException(
+                        "table "
+                                + plan.table()
+                                + " has no stream; enable one: aws dynamodb update-table --table-name "
+                                + plan.table()
+                                + " --stream-specification"
+                                + " StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES --endpoint-url "
+                                + plan.endpoint().uri());
+            }
+            return table.member("LatestStreamArn").text();
         }
     }
 
@@ -93,7 +104,7 @@ public final class Tail {
      * Begins with the first shards. There are none before the stream is enabled, which is waited
      * for.
      */
-    private void begin(StreamCalls stream)
+    private void begin(StreamCalls<RefusedException, TransferException> stream)
             throws InterruptedException, TransferException, RefusedException {
         Description description = stream.describe();
         while (description.status().equals("ENABLING")) {
@@ -112,7 +123,10 @@ public final class Tail {
     }
 
     /** Begins with the shards whose parents are finished, or so old that they are not listed. */
-    private void open(StreamCalls stream, List<Shard> shards, Optional<Instant> since)
+    private void open(
+            StreamCalls<RefusedException, TransferException> stream,
+            List<Shard> shards,
+            Optional<Instant> since)
             throws InterruptedException, TransferException, RefusedException {
         Set<String> unfinished = new HashSet<>(readers.keySet());
         shards.stream()
@@ -128,7 +142,7 @@ public final class Tail {
         }
     }
 
-    private void follow(StreamCalls stream)
+    private void follow(StreamCalls<RefusedException, TransferException> stream)
             throws InterruptedException, TransferException, RefusedException {
         long pauseMillis = PAUSE_MILLIS;
         long listedAtNanos = System.nanoTime();
@@ -166,7 +180,7 @@ public final class Tail {
         boolean found = false;
         for (Map.Entry<String, StreamShardReader> shard : List.copyOf(readers.entrySet())) {
             StreamShardReader reader = shard.getValue();
-            List<AttributeValue> records = reader.next();
+            List<Json> records = reader.next();
             print(records);
             found |= !records.isEmpty() || reader.isPassingOver();
             if (reader.hasEnded()) {
@@ -177,11 +191,11 @@ public final class Tail {
         return found;
     }
 
-    private void print(List<AttributeValue> records) {
+    private void print(List<Json> records) {
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
-        for (AttributeValue record : records) {
+        for (Json record : records) {
             try (JsonGenerator json = JsonWriter.to(lines)) {
-                JsonWriter.writeDocument(record, json);
+                JsonWriter.writeDocument(record.document(), json);
             }
             lines.write('\n');
         }

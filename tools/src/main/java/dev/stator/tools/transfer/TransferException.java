@@ -11,4 +11,9 @@ public final class TransferException extends Exception {
     public TransferException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    /** The server has answered in a form that the API does not have. */
+    static TransferException ofAnswer(String flaw) {
+        return new TransferException("an answer that is none: " + flaw);
+    }
 }

@@ -1,7 +1,7 @@
 package dev.stator.tools.upgrade;
 
 import dev.stator.interchange.Shown;
-import dev.stator.tools.json.Json;
+import dev.stator.interchange.json.Json;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.stator.tools.upgrade;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.canary.Figures;
-import dev.stator.tools.json.Json;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;

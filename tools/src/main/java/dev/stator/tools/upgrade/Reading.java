@@ -1,10 +1,10 @@
 package dev.stator.tools.upgrade;
 
 import dev.stator.interchange.canary.Call;
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.canary.CanaryReport;
 import dev.stator.tools.canary.EndpointTally;
 import dev.stator.tools.canary.Figures;
-import dev.stator.tools.json.Json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

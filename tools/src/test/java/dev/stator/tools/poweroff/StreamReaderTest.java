@@ -1,9 +1,9 @@
 package dev.stator.tools.poweroff;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.model.history.ItemKey;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -24,10 +24,10 @@ class StreamReaderTest {
         answers.addAll(List.of(next));
         reader.read((_, _) -> {
             String answer = answers.remove();
-            return answer.isEmpty()
-                    ? NodeClient.Reply.without(Outcome.UNKNOWN)
-                    : new NodeClient.Reply(
-                            Outcome.DONE, Document.of(answer.replace('\'', '"').getBytes(UTF_8)));
+            if (answer.isEmpty()) {
+                throw new IOException("a fault");
+            }
+            return Json.parse(answer.replace('\'', '"'));
         });
         assertThat(answers).isEmpty();
     }
@@ -37,7 +37,7 @@ class StreamReaderTest {
                 .formatted(
                         sequenceNumber,
                         Table.keyJson(key),
-                        Document.json(Items.item(key, 1).attributes()));
+                        Table.json(Items.item(key, 1).attributes()));
     }
 
     @Test
