@@ -15,8 +15,9 @@
     </license>
   </licenses>
 
-  <!-- Arrows point down only: model and replication know nobody; the order here is the order of the layers. -->
+  <!-- Arrows point down only: at run time model and replication know nobody; the order here is the order of the layers. -->
   <modules>
+    <module>generator</module>
     <module>model</module>
     <module>replication</module>
     <module>interchange</module>
@@ -103,6 +104,8 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Only the compiler needs it. A module that names it as a processor also depends on it, so that it is built first. -->
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-interchange</artifactId><version>${project.version}</version></dependency>

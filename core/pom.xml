@@ -18,7 +18,22 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-model</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-replication</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

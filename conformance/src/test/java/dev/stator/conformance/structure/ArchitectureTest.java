@@ -74,6 +74,21 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    /** The generator is in no program. Only its annotations are used, and no program loads them. */
+    @Test
+    void nothingCallsTheGenerator() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.stator.generator..")
+                .should()
+                .accessClassesThat()
+                .resideInAPackage("dev.stator.generator..")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.stator.generator.processor..")
+                .check(classes);
+    }
+
     @Test
     void packagesFormNoCycles() {
         slices().matching("dev.stator.(**)").should().beFreeOfCycles().check(classes);

@@ -1,8 +1,6 @@
 package dev.stator.core.alarms;
 
 import dev.stator.core.alarms.AlarmKind.Severity;
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
 import java.util.Locale;
 
 /**
@@ -42,24 +40,5 @@ public record Alarm(
 
     Alarm endedAt(long millis) {
         return new Alarm(name, severity, subject, message, sinceMillis, millis);
-    }
-
-    public void write(BinaryWriter writer) {
-        writer.writeString(name);
-        writer.writeBoolean(severity == Severity.CRITICAL);
-        writer.writeString(subject);
-        writer.writeString(message);
-        writer.writeVarint(sinceMillis);
-        writer.writeVarint(untilMillis);
-    }
-
-    public static Alarm read(BinaryReader reader) {
-        return new Alarm(
-                reader.readString(),
-                reader.readBoolean() ? Severity.CRITICAL : Severity.WARNING,
-                reader.readString(),
-                reader.readString(),
-                reader.readVarint(),
-                reader.readVarint());
     }
 }

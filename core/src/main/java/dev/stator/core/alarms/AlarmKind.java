@@ -1,5 +1,6 @@
 package dev.stator.core.alarms;
 
+import dev.stator.generator.Tag;
 import java.util.Locale;
 
 /** The kinds of alarm. Each has a section under its title in the manual's page of alarms. */
@@ -34,7 +35,9 @@ public enum AlarmKind {
 
     public enum Severity {
         /** Clients fail, or data is at risk: somebody has to act now. */
+        @Tag(1)
         CRITICAL,
+        @Tag(0)
         WARNING;
 
         public String word() {

@@ -1,10 +1,5 @@
 package dev.stator.core.availability;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.codec.MalformedEncodingException;
-import java.util.List;
-
 /**
  * A question about the history of a node. Times are seconds since 1970.
  *
@@ -33,14 +28,6 @@ public record HistoryQuery(
 
     public static final int POINTS_MAX = 2_000;
 
-    /** The numbers in messages. The list only grows at its end. */
-    private static final List<Subject.Kind> KINDS =
-            List.of(
-                    Subject.Kind.SERVICE,
-                    Subject.Kind.TABLE,
-                    Subject.Kind.CANARY,
-                    Subject.Kind.APPLICATION);
-
     /** Returns the first second of a second's period. */
     public static long periodOf(long second) {
         return second - Math.floorMod(second, PERIOD_SECONDS);
@@ -61,33 +48,5 @@ public record HistoryQuery(
     boolean selects(Subject subject) {
         return (account.isEmpty() || account.equals(subject.account()))
                 && (name.isEmpty() || name.equals(subject.name()));
-    }
-
-    public void write(BinaryWriter writer) {
-        writer.writeVarint(fromSecond);
-        writer.writeVarint(toSecond);
-        writer.writeVarint(stepSeconds);
-        writer.writeByte(KINDS.indexOf(kind));
-        writer.writeString(account);
-        writer.writeString(name);
-        writer.writeBoolean(listsSubjects);
-    }
-
-    public static HistoryQuery read(BinaryReader reader) {
-        long fromSecond = reader.readVarint();
-        long toSecond = reader.readVarint();
-        int stepSeconds = reader.readVarint32();
-        int kind = reader.readByte();
-        if (kind < 0 || kind >= KINDS.size()) {
-            throw new MalformedEncodingException("unknown kind of subject: " + kind);
-        }
-        return new HistoryQuery(
-                fromSecond,
-                toSecond,
-                stepSeconds,
-                KINDS.get(kind),
-                reader.readString(),
-                reader.readString(),
-                reader.readBoolean());
     }
 }

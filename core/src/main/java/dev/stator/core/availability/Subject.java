@@ -1,5 +1,6 @@
 package dev.stator.core.availability;
 
+import dev.stator.generator.Tag;
 import java.util.Comparator;
 
 /**
@@ -24,9 +25,13 @@ public record Subject(Kind kind, String account, String name) implements Compara
 
     /** Routers measure the service and its tables. Clients measure the other two. */
     public enum Kind {
+        @Tag(0)
         SERVICE,
+        @Tag(1)
         TABLE,
+        @Tag(2)
         CANARY,
+        @Tag(3)
         APPLICATION;
 
         /** Returns the subject that stands for all of this kind beyond a bound. */

@@ -1,5 +1,6 @@
 package dev.stator.core.jobs;
 
+import dev.stator.generator.Signed;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import java.util.Optional;
  * @param old empty for the cluster's own archive
  * @param atMicros the highest timestamp that is included
  */
-public record TableMoment(Optional<OldEpoch> old, long epoch, TableId table, long atMicros) {
+public record TableMoment(
+        Optional<OldEpoch> old, @Signed long epoch, TableId table, @Signed long atMicros) {
 
     /** A moment of the cluster's own archive. */
     public TableMoment(long epoch, TableId table, long atMicros) {

@@ -1,5 +1,7 @@
 package dev.stator.core.transfer;
 
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +22,8 @@ public record Transfer(
         String region,
         String clientToken,
         TransferSpec spec,
-        long startedMillis,
-        long atMillis,
+        @Signed long startedMillis,
+        @Signed long atMillis,
         Outcome outcome) {
     private static final long MICROS = 1_000;
 
@@ -30,9 +32,13 @@ public record Transfer(
 
     /** The states, with the names of the API. No export is cancelled: it fails. */
     public enum Status {
+        @Tag(0)
         IN_PROGRESS,
+        @Tag(1)
         COMPLETED,
+        @Tag(2)
         FAILED,
+        @Tag(3)
         CANCELLED
     }
 
@@ -49,7 +55,10 @@ public record Transfer(
      * @param endedMillis zero while it is in progress
      */
     public record Outcome(
-            Status status, long endedMillis, Counts counts, Optional<TransferFailure> failure) {
+            Status status,
+            @Signed long endedMillis,
+            Counts counts,
+            Optional<TransferFailure> failure) {
         public static Outcome inProgress(Counts counts) {
             return new Outcome(Status.IN_PROGRESS, 0, counts, Optional.empty());
         }

@@ -1,5 +1,7 @@
 package dev.stator.core.transfer;
 
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -21,21 +23,29 @@ public sealed interface TransferSpec {
 
     /** The two directions. */
     enum Kind {
+        @Tag(0)
         EXPORT,
+        @Tag(1)
         IMPORT
     }
 
     /** How items are written. No export has CSV. */
     enum Format {
+        @Tag(0)
         DYNAMODB_JSON,
+        @Tag(1)
         ION,
+        @Tag(2)
         CSV
     }
 
     /** How the objects of an import are compressed. */
     enum Compression {
+        @Tag(0)
         GZIP,
+        @Tag(1)
         ZSTD,
+        @Tag(2)
         NONE
     }
 
@@ -47,13 +57,17 @@ public sealed interface TransferSpec {
 
     /** The images in the records of an incremental export. */
     enum View {
+        @Tag(0)
         NEW_IMAGE,
+        @Tag(1)
         NEW_AND_OLD_IMAGES
     }
 
     /** How the bucket's server is asked to encrypt. */
     enum SseAlgorithm {
+        @Tag(0)
         AES256,
+        @Tag(1)
         KMS
     }
 
@@ -65,17 +79,18 @@ public sealed interface TransferSpec {
     /**
      * @param fromMillis the first millisecond whose changes are exported
      */
-    record Increment(long fromMillis, View view) {}
+    record Increment(@Signed long fromMillis, View view) {}
 
     /**
      * @param namesType whether the request had an ExportType; only then its description has one
      * @param atMillis the ExportTime, or the ExportToTime of an increment; empty for the present
      */
+    @Tag(0)
     record Export(
             BucketPath path,
             Format format,
             boolean namesType,
-            Optional<Long> atMillis,
+            @Signed Optional<Long> atMillis,
             Optional<Increment> increment,
             Sse sse,
             ExportFilter filter)
@@ -101,6 +116,7 @@ public sealed interface TransferSpec {
      * @param headers the columns of CSV; empty if the first line of each object names them
      * @param tableKeyId the KMSMasterKeyId as it was sent; the table has only the key's ARN
      */
+    @Tag({1, 2})
     record Import(
             BucketPath path,
             Format format,

@@ -4,18 +4,14 @@ import dev.stator.core.alarms.Alarm;
 import dev.stator.core.availability.HistoryQuery;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.generator.Fixed;
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
+import dev.stator.generator.Tail;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.table.BillingMode;
-import dev.stator.model.table.Insights;
-import dev.stator.model.table.ProvisionedThroughput;
-import dev.stator.model.table.ScalarType;
-import dev.stator.model.table.SecondaryIndex;
-import dev.stator.model.table.StreamViewType;
-import dev.stator.model.table.TableClass;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
-import dev.stator.model.table.ThroughputLimits;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -27,10 +23,15 @@ import java.util.SequencedMap;
  * What auto-admin is asked: the control plane. Only the auto-admin beside the system group's leader
  * acts.
  */
+@Tag(12)
 public sealed interface AdminMessage extends Message {
 
+    @Tag(value = 1, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record AdminCall(long callId, AdminRequest request) implements AdminMessage {}
 
+    @Tag(value = 2, since = FeatureLevel.FIRST)
+    @To(Address.Role.ROUTER)
     record AdminAnswer(long callId, AdminResponse response) implements AdminMessage {}
 
     /**
@@ -44,21 +45,30 @@ public sealed interface AdminMessage extends Message {
          * @param table the wanted one; its id, partitions, status and times are given by auto-admin
          * @param policy a resource-based one, in its canonical form
          */
-        record CreateTable(TableDescriptor table, Optional<String> policy) implements AdminRequest {
+        @Tag(
+                value = {1, 6},
+                since = FeatureLevel.FIRST)
+        record CreateTable(
+                TableDescriptor table, @Tail(since = FeatureLevel.FIRST) Optional<String> policy)
+                implements AdminRequest {
             public CreateTable(TableDescriptor table) {
                 this(table, Optional.empty());
             }
         }
 
+        @Tag(value = 2, since = FeatureLevel.FIRST)
         record DescribeTable(String accountId, String tableName)
                 implements AdminRequest, ReadOnly {}
 
+        @Tag(value = 3, since = FeatureLevel.FIRST)
         record DeleteTable(String accountId, String tableName) implements AdminRequest {}
 
+        @Tag(value = 4, since = FeatureLevel.FIRST)
         record UpdateTable(String accountId, String tableName, TableChange change)
                 implements AdminRequest {}
 
         /** Asks for the resource-based policy of a table. */
+        @Tag(value = 7, since = FeatureLevel.FIRST)
         record DescribePolicy(String accountId, String tableName)
                 implements AdminRequest, ReadOnly {}
 
@@ -68,6 +78,7 @@ public sealed interface AdminMessage extends Message {
          * @param policy in its canonical form; empty to delete it
          * @param expectedRevisionId of the policy that is to be changed, or NO_POLICY
          */
+        @Tag(value = 8, since = FeatureLevel.FIRST)
         record ChangePolicy(
                 String accountId,
                 String tableName,
@@ -80,7 +91,8 @@ public sealed interface AdminMessage extends Message {
          *
          * @param startAfter the names after this one
          */
-        record ListTables(String accountId, Optional<String> startAfter, int limit)
+        @Tag(value = 5, since = FeatureLevel.FIRST)
+        record ListTables(String accountId, Optional<String> startAfter, @Signed int limit)
                 implements AdminRequest, ReadOnly {}
 
         /**
@@ -88,6 +100,7 @@ public sealed interface AdminMessage extends Message {
          *
          * @param after the groups after this one; zero for the first
          */
+        @Tag(value = 15, since = FeatureLevel.NODES_JOIN)
         record ListGroups(long after, int limit) implements AboutNodes, ReadOnly {}
 
         /**
@@ -96,16 +109,20 @@ public sealed interface AdminMessage extends Message {
          *
          * @param after the group of the last one that is known; zero for the first
          */
+        @Tag(value = 18, since = FeatureLevel.SPLITS)
         record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
         /** Asks for a heat map that reaches so far back. An empty account or table is any. */
+        @Tag(value = 130, since = FeatureLevel.HEAT_MAP)
         record DescribeHeat(String accountId, String table, int seconds)
                 implements AboutNodes, ReadOnly {}
 
         /** Asks what has become of nodes and groups lately. */
+        @Tag(value = 16, since = FeatureLevel.NODES_JOIN)
         record ListEvents() implements AboutNodes, ReadOnly {}
 
         /** Adds an event that only one node has seen to those of the cluster. */
+        @Tag(value = 26, since = FeatureLevel.HEALTH)
         record NoteEvent(String text) implements AboutNodes {}
 
         /** A question that each node answers for itself, whether or not its auto-admin leads. */
@@ -114,11 +131,14 @@ public sealed interface AdminMessage extends Message {
         /** A question that the watch of each process answers. No role of a node gets it. */
         sealed interface ToEachWatch extends ToEachNode {}
 
+        @Tag(value = 110, since = FeatureLevel.WATCH)
         record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
 
+        @Tag(value = 111, since = FeatureLevel.WATCH)
         record ListAlarms() implements ToEachWatch {}
 
         /** Asks a node for the numbers of its replicas. */
+        @Tag(value = 24, since = FeatureLevel.HEALTH)
         record CountReplicas() implements ToEachNode {}
 
         /**
@@ -126,11 +146,13 @@ public sealed interface AdminMessage extends Message {
          *
          * @param seconds how far back
          */
+        @Tag(value = 90, since = FeatureLevel.THROTTLING)
         record DescribeConsumption(
                 Optional<String> accountId, Optional<String> tableName, int seconds)
                 implements ToEachNode {}
 
         /** Asks a node for its replicas of these groups. */
+        @Tag(value = 25, since = FeatureLevel.HEALTH)
         record DescribeReplicas(List<GroupId> groups) implements ToEachNode {
             public DescribeReplicas {
                 groups = List.copyOf(groups);
@@ -138,6 +160,7 @@ public sealed interface AdminMessage extends Message {
         }
 
         /** Passes an order to a node, and asks for the scrubs of its replicas of these groups. */
+        @Tag(value = 27, since = FeatureLevel.SCRUB)
         record DescribeScrubs(List<GroupId> groups, ScrubOrder order) implements ToEachNode {
             public DescribeScrubs {
                 groups = List.copyOf(groups);
@@ -149,6 +172,7 @@ public sealed interface AdminMessage extends Message {
          *
          * @param checksObjects whether the archivist is to begin reading all objects now
          */
+        @Tag(value = 32, since = FeatureLevel.ARCHIVE)
         record DescribeArchive(boolean checksObjects) implements AdminRequest, ReadOnly {}
 
         /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
@@ -158,6 +182,7 @@ public sealed interface AdminMessage extends Message {
         sealed interface AboutNodes extends AdminRequest {}
 
         /** Asks for the nodes of the cluster. */
+        @Tag(value = 11, since = FeatureLevel.MEMBERS_CHANGE)
         record ListNodes() implements AboutNodes, ReadOnly {}
 
         /**
@@ -165,15 +190,19 @@ public sealed interface AdminMessage extends Message {
          *
          * @param name of the node
          */
+        @Tag(value = 12, since = FeatureLevel.MEMBERS_CHANGE)
         record DrainNode(String name, boolean leaves) implements AboutNodes {}
 
         /** Adds a node to the cluster, or notes that one is reached elsewhere. */
+        @Tag(value = 13, since = FeatureLevel.NODES_JOIN)
         record AddNode(ClusterNode node) implements AboutNodes {}
 
         /** Takes a node without replicas out of the cluster. */
+        @Tag(value = 14, since = FeatureLevel.NODES_JOIN)
         record RemoveNode(String name) implements AboutNodes {}
 
         /** Lets a node that is dead lose its replicas to others at once. */
+        @Tag(value = 17, since = FeatureLevel.PLACEMENT)
         record ReplaceNode(String name) implements AboutNodes {}
 
         /** A request about point-in-time recovery. */
@@ -183,11 +212,13 @@ public sealed interface AdminMessage extends Message {
          * Asks for a table's window. It is not {@link ReadOnly}, because its answer may wait for
          * the archive.
          */
+        @Tag(value = 40, since = FeatureLevel.RESTORES)
         record DescribeRecovery(String accountId, String tableName) implements AboutRecovery {}
 
         /**
          * @param periodDays zero disables point-in-time recovery
          */
+        @Tag(value = 41, since = FeatureLevel.RESTORES)
         record ChangeRecovery(String accountId, String tableName, int periodDays)
                 implements AboutRecovery {}
 
@@ -198,12 +229,15 @@ public sealed interface AdminMessage extends Message {
          * @param target as in {@link CreateTable}
          * @param atMillis empty for the latest restorable time
          */
-        record RestoreTable(TableIdentity source, TableDescriptor target, Optional<Long> atMillis)
+        @Tag(value = 42, since = FeatureLevel.RESTORES)
+        record RestoreTable(
+                TableIdentity source, TableDescriptor target, @Signed Optional<Long> atMillis)
                 implements AboutRecovery {}
 
         /** Restores any table that the archive has, for an operator. */
+        @Tag(value = 43, since = FeatureLevel.RESTORES)
         record RestoreArchivedTable(
-                String accountId, String tableName, String targetName, long atMillis)
+                String accountId, String tableName, String targetName, @Signed long atMillis)
                 implements AboutRecovery {}
 
         /**
@@ -212,6 +246,7 @@ public sealed interface AdminMessage extends Message {
          * @param first the number of the page's first entry
          * @param begin the keys of the entries that are to be restored now
          */
+        @Tag(value = 60, since = FeatureLevel.RESTORES)
         record RestoreCluster(ClusterRestore.Query query, int first, List<String> begin)
                 implements AdminRequest {
             public RestoreCluster {
@@ -225,6 +260,7 @@ public sealed interface AdminMessage extends Message {
         /**
          * @param table the source of an export, or the table that an import creates
          */
+        @Tag(value = 70, since = FeatureLevel.RESTORES)
         record StartTransfer(
                 TableDescriptor table,
                 String region,
@@ -238,6 +274,7 @@ public sealed interface AdminMessage extends Message {
          * @param name asks for one transfer only, also of a table that is gone
          * @param beforeId only lower identifiers are listed
          */
+        @Tag(value = 71, since = FeatureLevel.RESTORES)
         record ListTransfers(
                 String accountId,
                 TransferSpec.Kind kind,
@@ -248,34 +285,44 @@ public sealed interface AdminMessage extends Message {
                 implements AboutTransfers, ReadOnly {}
 
         /** A request about backups. Its answer lists them, and is empty for one that is missing. */
+        @Tag(100)
         sealed interface AboutBackups extends AdminRequest {}
 
+        @Tag(value = 1, since = FeatureLevel.RESTORES)
         record CreateBackup(String accountId, String tableName, String name)
                 implements AboutBackups {}
 
+        @Tag(value = 2, since = FeatureLevel.RESTORES)
         record DescribeBackup(Backup.Key key) implements AboutBackups, ReadOnly {}
 
+        @Tag(value = 3, since = FeatureLevel.RESTORES)
         record ListBackups(String accountId, BackupQuery query) implements AboutBackups, ReadOnly {}
 
+        @Tag(value = 4, since = FeatureLevel.RESTORES)
         record DeleteBackup(Backup.Key key) implements AboutBackups {}
 
         /** Its answer is the new table, unless the backup is missing. */
+        @Tag(value = 5, since = FeatureLevel.RESTORES)
         record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {}
 
         /** Asks what is lost, in all accounts. */
-        record ListLosses(int limit) implements AboutBackups, ReadOnly {}
+        @Tag(value = 6, since = FeatureLevel.LOSSES)
+        record ListLosses(@Signed int limit) implements AboutBackups, ReadOnly {}
 
         /**
          * Gives up what has this {@link LossListing.Loss#id}. Its answer counts the losses that
          * remain.
          */
+        @Tag(value = 7, since = FeatureLevel.LOSSES)
         record AcceptLoss(String id) implements AboutBackups {}
 
         /** A request about jobs. Its answer lists them. */
         sealed interface AboutJobs extends AdminRequest {}
 
+        @Tag(value = 44, since = FeatureLevel.RESTORES)
         record ListJobs() implements AboutJobs, ReadOnly {}
 
+        @Tag(value = 45, since = FeatureLevel.RESTORES)
         record CancelJob(long id) implements AboutJobs {}
 
         /**
@@ -284,21 +331,27 @@ public sealed interface AdminMessage extends Message {
          * @param after the {@link InsightsSummary#position} of the last entry that is known, or
          *     empty
          */
+        @Tag(value = 91, since = FeatureLevel.THROTTLING)
         record ListInsights(String accountId, String after, int limit)
                 implements AdminRequest, ReadOnly {}
 
         /** Answered by {@link AdminResponse.ThrottlingInForce}. */
+        @Tag(50)
         sealed interface AboutThrottling extends AdminRequest {}
 
+        @Tag(value = 0, since = FeatureLevel.THROTTLING)
         record DescribeThrottling() implements AboutThrottling, ReadOnly {}
 
+        @Tag(value = 1, since = FeatureLevel.THROTTLING)
         record ChangeThrottling(ThrottlingChange change) implements AboutThrottling {}
 
         /** Asks for a stream, also of a table that is no more. */
+        @Tag(value = 9, since = FeatureLevel.STREAMS)
         record DescribeStream(String accountId, StreamName stream)
                 implements AdminRequest, ReadOnly {}
 
         /** The same with only those partitions that some stream shards are of. */
+        @Tag(value = 19, since = FeatureLevel.PARTITIONS_APART)
         record DescribeStreamShards(String accountId, StreamName stream, StreamShardChoice choice)
                 implements AdminRequest, ReadOnly {}
 
@@ -309,16 +362,20 @@ public sealed interface AdminMessage extends Message {
             StreamName stream();
         }
 
+        @Tag(value = 20, since = FeatureLevel.STREAM_RESOURCES)
         record ListStreamTags(String accountId, StreamName stream)
                 implements AboutStreamResource, ReadOnly {}
 
+        @Tag(value = 21, since = FeatureLevel.STREAM_RESOURCES)
         record ChangeStreamTags(String accountId, StreamName stream, TableChange.Tags change)
                 implements AboutStreamResource {}
 
+        @Tag(value = 22, since = FeatureLevel.STREAM_RESOURCES)
         record DescribeStreamPolicy(String accountId, StreamName stream)
                 implements AboutStreamResource, ReadOnly {}
 
         /** The members are those of {@link ChangePolicy}. */
+        @Tag(value = 23, since = FeatureLevel.STREAM_RESOURCES)
         record ChangeStreamPolicy(
                 String accountId,
                 StreamName stream,
@@ -332,122 +389,32 @@ public sealed interface AdminMessage extends Message {
          * @param tableName of one table only, where it is given
          * @param startAfter the streams after this one
          */
+        @Tag(value = 10, since = FeatureLevel.STREAMS)
         record ListStreams(
                 String accountId,
                 Optional<String> tableName,
                 Optional<StreamName> startAfter,
-                int limit)
+                @Signed int limit)
                 implements AdminRequest, ReadOnly {}
-    }
-
-    /** What may be changed about a table; a request changes one kind of thing at a time. */
-    sealed interface TableChange {
-
-        /**
-         * Mode and throughput, of the table and of its global secondary indexes.
-         *
-         * @param limits a member of -1 removes that limit
-         * @param indexes what is wanted of indexes, by their names
-         */
-        record Capacity(
-                Optional<BillingMode> mode,
-                Optional<ProvisionedThroughput> throughput,
-                Optional<ThroughputLimits> limits,
-                SequencedMap<String, ProvisionedThroughput> indexes)
-                implements ThroughputChange {}
-
-        /**
-         * What can be served at once, which only rises. Units of 0 leave what there is.
-         *
-         * @param indexes what is wanted of indexes, by their names
-         */
-        record Warmth(
-                ProvisionedThroughput table, SequencedMap<String, ProvisionedThroughput> indexes)
-                implements TableChange {}
-
-        /**
-         * Limits of on-demand indexes, by the names of the indexes.
-         *
-         * @param indexes a member of -1 removes that limit
-         */
-        record IndexLimits(SequencedMap<String, ThroughputLimits> indexes)
-                implements ThroughputChange {}
-
-        record DeletionProtection(boolean enabled) implements TableChange {}
-
-        record StorageClass(TableClass tableClass) implements TableChange {}
-
-        /**
-         * Enables a stream, or disables that which there is.
-         *
-         * @param viewType empty to disable it
-         */
-        record StreamSetting(Optional<StreamViewType> viewType) implements TableChange {}
-
-        /**
-         * Lets items expire, or no more.
-         *
-         * @param attributeName that holds the time
-         */
-        record ExpirySetting(boolean enabled, String attributeName) implements TableChange {}
-
-        /**
-         * Enables Contributor Insights, or disables it if there is no mode.
-         *
-         * @param indexName of a global index, or {@link Insights#OF_TABLE}
-         */
-        record InsightsSetting(String indexName, Optional<Insights.Mode> mode)
-                implements TableChange {}
-
-        /**
-         * Another key for the encryption at rest.
-         *
-         * @param keyArn empty for the service's own
-         * @param isNamedByArn whether the request said it so, and not by an alias or by nothing
-         */
-        record EncryptionKey(Optional<String> keyArn, boolean isNamedByArn)
-                implements TableChange {}
-
-        /**
-         * @param definitions the types of the attributes that are keys of the index
-         */
-        record AddIndex(SecondaryIndex.Global index, SequencedMap<String, ScalarType> definitions)
-                implements IndexChange {}
-
-        record DropIndex(String indexName) implements IndexChange {}
-
-        /**
-         * An index is made or dropped, and the mode or the throughput of others changes with it.
-         */
-        record IndexAndMore(IndexChange index, ThroughputChange more) implements TableChange {}
-
-        /** What is made or dropped while the table is in use, one at a time. */
-        sealed interface IndexChange extends TableChange {}
-
-        /** What may change together with that. */
-        sealed interface ThroughputChange extends TableChange {}
-
-        /** Sets tags and removes tags; a table has fifty at most. */
-        record Tags(SequencedMap<String, String> set, List<String> removed)
-                implements TableChange {}
     }
 
     /** What auto-admin answers. */
     sealed interface AdminResponse {
-        /** Answers {@link AdminRequest.ToEachWatch}. */
-        sealed interface OfWatch extends AdminResponse {}
 
         /** An encoded {@link dev.stator.core.availability.NodeHistory}. */
-        record History(Bytes encoded) implements OfWatch {}
+        @Tag(value = 110, since = FeatureLevel.WATCH)
+        record History(Bytes encoded) implements AdminResponse {}
 
         /** The alarms of a process that fire, and those that have ended lately. */
-        record Alarms(String node, List<Alarm> alarms) implements OfWatch {
+        @Tag(value = 111, since = FeatureLevel.WATCH)
+        record Alarms(String node, List<Alarm> alarms) implements AdminResponse {
             public Alarms {
                 alarms = List.copyOf(alarms);
             }
         }
 
         /** The setting, and the mode that follows from it on the node of auto-admin. */
+        @Tag(value = 50, since = FeatureLevel.THROTTLING)
         record ThrottlingInForce(ThrottlingMode mode, ThrottlingSetting setting)
                 implements AdminResponse {}
 
@@ -456,6 +423,9 @@ public sealed interface AdminMessage extends Message {
          *
          * @param contents what was last counted in it
          */
+        @Tag(
+                value = {1, 5},
+                since = FeatureLevel.FIRST)
         record Table(TableDescriptor table, TableContents contents) implements AdminResponse {}
 
         /**
@@ -464,11 +434,16 @@ public sealed interface AdminMessage extends Message {
          * @param document empty where there is none
          * @param revisionId of the last change; empty where there never was one
          */
+        @Tag(value = 6, since = FeatureLevel.FIRST)
         record Policy(Optional<String> document, Optional<String> revisionId)
                 implements AdminResponse {}
 
+        @Tag(value = 2, since = FeatureLevel.FIRST)
         record TableNames(List<String> names, boolean more) implements AdminResponse {}
 
+        @Tag(
+                value = {7, 13},
+                since = FeatureLevel.STREAMS)
         record Stream(StreamDescriptor stream) implements AdminResponse {}
 
         /**
@@ -476,6 +451,7 @@ public sealed interface AdminMessage extends Message {
          *
          * @param sinceMillis from when on they do, since 1970
          */
+        @Tag(value = 16, since = FeatureLevel.NAMED_NUMBERS)
         record NamedStream(StreamDescriptor stream, long sinceMillis) implements AdminResponse {}
 
         /**
@@ -483,19 +459,23 @@ public sealed interface AdminMessage extends Message {
          *
          * @param periodDays zero where it is disabled
          */
-        record Recovery(int periodDays, long earliestMillis, long latestMillis)
+        @Tag(value = 40, since = FeatureLevel.RESTORES)
+        record Recovery(int periodDays, @Signed long earliestMillis, @Signed long latestMillis)
                 implements AdminResponse {
             public static final Recovery DISABLED = new Recovery(0, 0, 0);
         }
 
+        @Tag(value = 60, since = FeatureLevel.RESTORES)
         record ClusterPlan(ClusterRestore.Answer answer) implements AdminResponse {}
 
+        @Tag(value = 70, since = FeatureLevel.RESTORES)
         record Transfers(List<Transfer> transfers, boolean more) implements AdminResponse {
             public Transfers {
                 transfers = List.copyOf(transfers);
             }
         }
 
+        @Tag(value = 100, since = FeatureLevel.RESTORES)
         record Backups(List<Backup> backups, boolean more) implements AdminResponse {
             public Backups {
                 backups = List.copyOf(backups);
@@ -507,6 +487,7 @@ public sealed interface AdminMessage extends Message {
         }
 
         /** The unfinished jobs and those that have ended lately, the oldest first. */
+        @Tag(value = 41, since = FeatureLevel.RESTORES)
         record Jobs(List<Job> jobs) implements AdminResponse {
             public Jobs {
                 jobs = List.copyOf(jobs);
@@ -514,19 +495,21 @@ public sealed interface AdminMessage extends Message {
         }
 
         /** The tags of a stream, by their keys. */
+        @Tag(value = 17, since = FeatureLevel.STREAM_RESOURCES)
         record Tags(SequencedMap<String, String> tags) implements AdminResponse {}
 
+        @Tag(value = 8, since = FeatureLevel.STREAMS)
         record StreamNames(List<StreamName> names, boolean more) implements AdminResponse {
             public StreamNames {
                 names = List.copyOf(names);
             }
         }
 
-        /** Answers {@link AdminRequest.AboutNodes}. */
-        sealed interface OfNodes extends AdminResponse {}
-
         /** The nodes of the cluster. */
-        record Nodes(List<NodeReport> nodes) implements OfNodes {
+        @Tag(
+                value = {9, 14},
+                since = FeatureLevel.MEMBERS_CHANGE)
+        record Nodes(List<NodeReport> nodes) implements AdminResponse {
             public Nodes {
                 nodes = List.copyOf(nodes);
             }
@@ -537,22 +520,26 @@ public sealed interface AdminMessage extends Message {
          *
          * @param more whether there are others behind them
          */
-        record Groups(List<GroupReport> groups, boolean more) implements OfNodes {
+        @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
+        record Groups(List<GroupReport> groups, boolean more) implements AdminResponse {
             public Groups {
                 groups = List.copyOf(groups);
             }
         }
 
-        record Heat(HeatMap map) implements OfNodes {}
+        @Tag(value = 130, since = FeatureLevel.HEAT_MAP)
+        record Heat(HeatMap map) implements AdminResponse {}
 
-        record Partitions(List<PartitionReport> partitions, boolean more) implements OfNodes {
+        @Tag(value = 15, since = FeatureLevel.SPLITS)
+        record Partitions(List<PartitionReport> partitions, boolean more) implements AdminResponse {
             public Partitions {
                 partitions = List.copyOf(partitions);
             }
         }
 
         /** What has become of nodes and groups, the latest last. */
-        record Events(List<ClusterEvent> events) implements OfNodes {
+        @Tag(value = 12, since = FeatureLevel.NODES_JOIN)
+        record Events(List<ClusterEvent> events) implements AdminResponse {
             public Events {
                 events = List.copyOf(events);
             }
@@ -565,10 +552,13 @@ public sealed interface AdminMessage extends Message {
          * @param damaged those with damage, and those that have stopped
          * @param leads those that lead and hold a lease
          */
-        record ReplicaCounts(int replicas, int whole, int damaged, int leads) implements OfNodes {}
+        @Tag(value = 18, since = FeatureLevel.HEALTH)
+        record ReplicaCounts(int replicas, int whole, int damaged, int leads)
+                implements AdminResponse {}
 
         /** The replicas that a node has of the groups that it was asked for. */
-        record Replicas(List<ReplicaReport> replicas) implements OfNodes {
+        @Tag(value = 19, since = FeatureLevel.HEALTH)
+        record Replicas(List<ReplicaReport> replicas) implements AdminResponse {
             public Replicas {
                 replicas = List.copyOf(replicas);
             }
@@ -579,19 +569,23 @@ public sealed interface AdminMessage extends Message {
          *
          * @param isOn whether the feature level of the scrub is in force at the node
          */
+        @Tag(value = 20, since = FeatureLevel.SCRUB)
         record Scrubs(boolean isOn, List<ScrubReport> replicas, FileReport files)
-                implements OfNodes {
+                implements AdminResponse {
             public Scrubs {
                 replicas = List.copyOf(replicas);
             }
         }
 
+        @Tag(value = 25, since = FeatureLevel.ARCHIVE)
         record Archive(ArchiveListing archive) implements AdminResponse {}
 
+        @Tag(value = 101, since = FeatureLevel.LOSSES)
         record Losses(LossListing listing) implements AdminResponse {}
 
         /** The node belongs to the cluster, which has these. */
-        record NodeAdded(NodeList nodes) implements OfNodes {}
+        @Tag(value = 10, since = FeatureLevel.NODES_JOIN)
+        record NodeAdded(NodeList nodes) implements AdminResponse {}
 
         /**
          * What the routers of one process have counted.
@@ -599,13 +593,16 @@ public sealed interface AdminMessage extends Message {
          * @param process tells processes apart, since the nodes of one process give the same answer
          * @param millis the time that the counts cover
          */
-        record Consumed(long process, int millis, List<Consumption> resources) implements OfNodes {
+        @Tag(value = 90, since = FeatureLevel.THROTTLING)
+        record Consumed(@Fixed long process, int millis, List<Consumption> resources)
+                implements AdminResponse {
             public Consumed {
                 resources = List.copyOf(resources);
             }
         }
 
         /** In the order of their positions. */
+        @Tag(value = 91, since = FeatureLevel.THROTTLING)
         record InsightsList(List<InsightsSummary> summaries, boolean more)
                 implements AdminResponse {
             public InsightsList {
@@ -613,9 +610,11 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        @Tag(value = 3, since = FeatureLevel.FIRST)
         record Failed(ApiError error) implements AdminResponse {}
 
         /** Nothing was done. */
+        @Tag(value = 4, since = FeatureLevel.FIRST)
         record NotLeader(Optional<NodeId> leader) implements AdminResponse {}
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tail;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -24,7 +25,7 @@ public record ArchiveOrders(
         List<TableId> tables,
         List<Base> bases,
         long demand,
-        Optional<Folded> folded) {
+        @Tail(since = FeatureLevel.HELD_COPIES) Optional<Folded> folded) {
     /** How many bases one node is asked for at a time. */
     public static final int BASES_MAX = 64;
 

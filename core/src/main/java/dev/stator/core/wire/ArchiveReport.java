@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Fixed;
+import dev.stator.generator.Tail;
 import dev.stator.replication.GroupId;
 import java.util.List;
 
@@ -21,7 +23,7 @@ public record ArchiveReport(
         List<GroupId> basesUnderWay,
         Spool spool,
         Doubts doubts,
-        List<GroupId> heldGroups) {
+        @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
     /** How many runs a report names at most. */
     public static final int RUNS_MAX = 64;
 
@@ -53,7 +55,7 @@ public record ArchiveReport(
      * @param run the random name of the run
      * @param sequence the highest number, or zero if the run has no object
      */
-    public record Uploaded(long run, long sequence) {}
+    public record Uploaded(@Fixed long run, long sequence) {}
 
     /**
      * The state of the spool, for operators.

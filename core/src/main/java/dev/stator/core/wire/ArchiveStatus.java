@@ -1,6 +1,7 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.generator.Tag;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -109,10 +110,13 @@ public record ArchiveStatus(
     /** Where the archivist stands with its epoch. */
     public enum State {
         /** It has not read the epoch's latest manifest yet. */
+        @Tag(0)
         OPENING,
         /** The epoch has no manifest, or its latest has a known token. */
+        @Tag(1)
         OPEN,
         /** The latest manifest has an unknown token, or cannot be used. The archivist rests. */
+        @Tag(2)
         FOREIGN
     }
 
@@ -220,22 +224,31 @@ public record ArchiveStatus(
             Kind kind, long foundMillis, Optional<GroupId> group, String detail, boolean isOpen) {
         public enum Kind {
             /** No replica has uploaded some entries of a group. */
+            @Tag(0)
             HOLE,
             /** Two replicas have uploaded different entries for one LSN. */
+            @Tag(1)
             COPIES_DIFFER,
             /** The object store lacks an object. */
+            @Tag(2)
             OBJECT_MISSING,
             /** An object fails its checks, or does not belong where it lies. */
+            @Tag(3)
             OBJECT_ALTERED,
             /** The scrub has found that the archive differs from replicas that agree. */
+            @Tag(4)
             CONTRADICTED,
             /** A table does not fit into the archive's bound of size, and is given up. */
+            @Tag(5)
             TOO_LARGE,
             /** The object store does not do what the archive relies on. No manifest holds this. */
+            @Tag(value = 8, since = FeatureLevel.MANIFESTS_2)
             STORE_UNFIT,
             /** A wall clock was wrong, so the times of some writes are uncertain. */
+            @Tag(6)
             LATE_WRITE,
             /** A copy of the cluster has an epoch in the same folder. It is never open. */
+            @Tag(value = 7, since = FeatureLevel.MANIFESTS_2)
             COPY
         }
     }

@@ -1,6 +1,8 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.jobs.TableMoment;
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
 import java.time.Instant;
@@ -24,14 +26,16 @@ public record Backup(
         Type type,
         TableDescriptor table,
         Contents contents,
-        long createdMillis,
+        @Signed long createdMillis,
         State state) {
     /** As long as DynamoDB keeps the backup of a deleted table. */
     private static final long SYSTEM_KEPT_MILLIS = TimeUnit.DAYS.toMillis(35);
 
     /** Who has made it, with the names of the API. */
     public enum Type {
+        @Tag(0)
         USER,
+        @Tag(1)
         SYSTEM
     }
 
@@ -43,12 +47,15 @@ public record Backup(
      *
      * @param moment empty until the archive has all that was acknowledged before the call
      */
+    @Tag(1)
     public record Creating(Optional<TableMoment> moment) implements State {}
 
     /** The archive has the table at the moment, and this record. */
+    @Tag(2)
     public record Available(TableMoment moment) implements State {}
 
     /** It will never be available. The record stays for a while, to tell the reason. */
+    @Tag(3)
     public record Failed(String reason) implements State {}
 
     /**
@@ -57,10 +64,12 @@ public record Backup(
      *
      * @param moment empty if the archive has no moment of a deleted table
      */
+    @Tag(value = 4, since = FeatureLevel.LOSSES)
     public record Lost(Optional<TableMoment> moment, String cause) implements State {}
 
     /** An operator has accepted its loss. The record stays for a while, to tell its owner. */
-    public record GivenUp(String cause, long sinceMillis) implements State {}
+    @Tag(value = 5, since = FeatureLevel.LOSSES)
+    public record GivenUp(String cause, @Signed long sinceMillis) implements State {}
 
     /** The parts of a backup's ARN. */
     public record Key(String accountId, String tableName, String id) implements Comparable<Key> {

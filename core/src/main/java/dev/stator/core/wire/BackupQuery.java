@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Signed;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,10 +14,10 @@ import java.util.Optional;
 public record BackupQuery(
         Optional<String> tableName,
         List<Backup.Type> types,
-        long fromMillis,
-        long beforeMillis,
+        @Signed long fromMillis,
+        @Signed long beforeMillis,
         Optional<Backup.Key> startAfter,
-        int limit) {
+        @Signed int limit) {
     public BackupQuery {
         types = List.copyOf(types);
     }

@@ -1,8 +1,12 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Fixed;
+import dev.stator.generator.Tag;
 import java.util.Optional;
 
 /** What nodes and canaries tell each other. The process takes these, and none of its roles. */
+@Tag(61)
+@To({})
 public sealed interface CanaryMessage extends Message {
 
     /**
@@ -23,15 +27,17 @@ public sealed interface CanaryMessage extends Message {
      * @param run a random number of the sender's process
      * @param sentNanos by the sender's clock
      */
-    record Stamp(long run, long sentNanos) {}
+    record Stamp(@Fixed long run, @Fixed long sentNanos) {}
 
     /**
      * Every node sends this periodically to the nodes that may run a canary.
      *
      * @param entrance empty if the receiver cannot talk through the node, or the node is stopping
      */
+    @Tag(value = 1, since = FeatureLevel.CANARIES)
     record Presence(Stamp stamp, Optional<Entrance> entrance) implements CanaryMessage {}
 
     /** Answers a presence while the node fails the sender's canary, and the other zones pass. */
+    @Tag(value = 2, since = FeatureLevel.CANARIES)
     record Objection(Stamp stamp, String problem) implements CanaryMessage {}
 }

@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import dev.stator.model.table.OldEpoch;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +27,11 @@ public final class ClusterRestore {
      * @param checks whether every object is read before the plan is made
      */
     public record Query(
-            long run,
+            @Signed long run,
             String place,
             Optional<String> cluster,
-            Optional<Long> epoch,
-            Optional<Long> atMillis,
+            @Signed Optional<Long> epoch,
+            @Signed Optional<Long> atMillis,
             List<String> tables,
             boolean checks) {
 
@@ -42,6 +44,7 @@ public final class ClusterRestore {
     public sealed interface Answer {}
 
     /** The plan is not made yet. */
+    @Tag(0)
     public record Reading(String progress) implements Answer {}
 
     /**
@@ -49,6 +52,7 @@ public final class ClusterRestore {
      *
      * @param total how many entries the plan has
      */
+    @Tag(1)
     public record Page(Summary summary, int total, List<Entry> entries) implements Answer {
         public Page {
             entries = List.copyOf(entries);
@@ -65,8 +69,8 @@ public final class ClusterRestore {
      */
     public record Summary(
             OldEpoch old,
-            long atMillis,
-            long writtenMillis,
+            @Signed long atMillis,
+            @Signed long writtenMillis,
             List<String> damage,
             List<String> notes) {
 
@@ -89,7 +93,7 @@ public final class ClusterRestore {
             String accountId,
             String tableName,
             Optional<String> backupName,
-            long latestMillis,
+            @Signed long latestMillis,
             State state,
             String detail) {
 
@@ -101,16 +105,23 @@ public final class ClusterRestore {
     /** The state of an entry. The archive decides the first three, the new cluster the others. */
     public enum State {
         /** It can be restored, and has not begun. */
+        @Tag(0)
         READY,
         /** The table was not open to clients at the moment. */
+        @Tag(1)
         LEFT_OUT,
         /** The archive cannot give it. */
+        @Tag(2)
         LOST,
         /** The new cluster has another table of that name. */
+        @Tag(3)
         TAKEN,
+        @Tag(4)
         RUNNING,
         /** The last attempt has failed. It can be begun again. */
+        @Tag(5)
         FAILED,
+        @Tag(6)
         DONE
     }
 }

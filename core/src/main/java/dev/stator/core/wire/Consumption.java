@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.table.Insights;
 import java.util.List;
@@ -30,7 +32,10 @@ public record Consumption(
      * @param burst what is left for bursts; negative where admission has told nothing
      */
     public record Units(
-            double consumed, long provisioned, double burst, List<Throttles> throttles) {
+            double consumed,
+            @Signed long provisioned,
+            @Signed double burst,
+            List<Throttles> throttles) {
         public Units {
             throttles = List.copyOf(throttles);
         }
@@ -41,15 +46,19 @@ public record Consumption(
     }
 
     /** The calls that one limit has refused, and the least that they would have cost. */
-    public record Throttles(Limit limit, long calls, double units) {}
+    public record Throttles(Limit limit, @Signed long calls, double units) {}
 
     /** What keys are ranked by. Keys are partition keys; items have a sort key too. */
     public enum Measure {
         /** Three times the write units, plus the read units. */
+        @Tag(0)
         ACCESSED_KEYS,
+        @Tag(1)
         ACCESSED_ITEMS,
         /** Throttled calls. */
+        @Tag(2)
         THROTTLED_KEYS,
+        @Tag(3)
         THROTTLED_ITEMS
     }
 

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The numbers of an enum's constants on the wire: their places in a list that is written down for
- * the purpose, so that reordering the constants changes nothing. The list only grows at its end.
+ * The numbers of an enum's constants in a hand-written codec: their places in a list that is
+ * written down for the purpose, so that reordering the constants changes nothing. The list only
+ * grows at its end.
  */
 final class EnumCode<E extends Enum<E>> {
     private final List<E> byNumber;

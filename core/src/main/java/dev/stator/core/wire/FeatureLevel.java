@@ -3,7 +3,6 @@ package dev.stator.core.wire;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
@@ -221,7 +220,7 @@ public final class FeatureLevel {
 
     /** Returns the level that a node must know to read the message. */
     public static int of(Message message) {
-        return MessageLevels.of(message);
+        return DerivedLevels.ofMessage(message);
     }
 
     /**
@@ -301,7 +300,16 @@ public final class FeatureLevel {
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
-            default -> new AdminResponse.Failed(NO_STREAMS_YET);
+            default ->
+                    new AdminResponse.Failed(
+                            notYet(DerivedLevels.ofAdminMessageAdminRequest(request)));
         };
+    }
+
+    private static ApiError notYet(int level) {
+        return level <= STREAMS
+                ? NO_STREAMS_YET
+                : new ApiError.Validation(
+                        "The request needs feature level " + level + ": finish the upgrade");
     }
 }

@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.BytesMin;
+import dev.stator.generator.Signed;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -7,8 +9,10 @@ import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableDescriptorCodec;
+import dev.stator.model.table.TableSchema;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -23,12 +27,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What many messages are made of: identities, keys, items, and the ways to repeat or leave out. */
+/**
+ * What many messages are made of, for hand-written and derived codecs: identities, keys, items,
+ * units, and the ways to repeat or leave out.
+ */
 final class Fields {
     static final int NODE_BYTES = 16;
 
-    /** The shortest member: a node and its role. */
-    static final int MEMBER_BYTES = NODE_BYTES + 1;
+    /** A table is far longer than this; it bounds allocation well enough. */
+    private static final int TABLE_BYTES_MIN = 16;
+
+    /** Far above any rate, and far enough below the largest double that sums stay finite. */
+    private static final double UNITS_MAX = 1e30;
 
     private static final EnumCode<Member.Role> MEMBER_ROLES =
             EnumCode.of(List.of(Member.Role.STORAGE, Member.Role.LOG, Member.Role.ABSENT));
@@ -40,6 +50,7 @@ final class Fields {
         writer.writeFixed64(node.low());
     }
 
+    @BytesMin(NODE_BYTES)
     static NodeId readNode(BinaryReader reader) {
         return new NodeId(reader.readFixed64(), reader.readFixed64());
     }
@@ -57,17 +68,9 @@ final class Fields {
         writeNode(writer, ballot.owner());
     }
 
+    @BytesMin(1 + NODE_BYTES)
     static Ballot readBallot(BinaryReader reader) {
         return new Ballot(reader.readVarint(), readNode(reader));
-    }
-
-    static void writeMember(BinaryWriter writer, Member member) {
-        writeNode(writer, member.node());
-        MEMBER_ROLES.write(writer, member.role());
-    }
-
-    static Member readMember(BinaryReader reader) {
-        return new Member(readNode(reader), MEMBER_ROLES.read(reader));
     }
 
     static void writeRole(BinaryWriter writer, Member.Role role) {
@@ -76,14 +79,6 @@ final class Fields {
 
     static Member.Role readRole(BinaryReader reader) {
         return MEMBER_ROLES.read(reader);
-    }
-
-    static void writeMembers(BinaryWriter writer, List<Member> members) {
-        writeList(writer, members, Fields::writeMember);
-    }
-
-    static List<Member> readMembers(BinaryReader reader) {
-        return readList(reader, MEMBER_BYTES, Fields::readMember);
     }
 
     static void writeKey(BinaryWriter writer, PlacementKey key) {
@@ -99,6 +94,7 @@ final class Fields {
         writeNullable(writer, range.to(), Fields::writeKey);
     }
 
+    @BytesMin(2)
     static KeyRange readRange(BinaryReader reader) {
         PlacementKey from = readKey(reader);
         PlacementKey to = readNullable(reader, Fields::readKey);
@@ -113,8 +109,62 @@ final class Fields {
         ItemCodec.write(writer, TableDescriptorCodec.toItem(table));
     }
 
+    @BytesMin(TABLE_BYTES_MIN)
     static TableDescriptor readTable(BinaryReader reader) {
         return TableDescriptorCodec.fromItem(ItemCodec.readItem(reader));
+    }
+
+    static void writeSchema(BinaryWriter writer, TableSchema schema) {
+        ItemCodec.write(writer, TableDescriptorCodec.toItem(schema));
+    }
+
+    static TableSchema readSchema(BinaryReader reader) {
+        return TableDescriptorCodec.schemaFromItem(ItemCodec.readItem(reader));
+    }
+
+    static void writeDefinition(BinaryWriter writer, TableDefinition definition) {
+        ItemCodec.write(writer, TableDescriptorCodec.toItem(definition));
+    }
+
+    static TableDefinition readDefinition(BinaryReader reader) {
+        return TableDescriptorCodec.definitionFromItem(ItemCodec.readItem(reader));
+    }
+
+    /** Every double of a message is a number of capacity units, in IEEE 754. */
+    static void writeUnits(BinaryWriter writer, double units) {
+        writer.writeFixed64(Double.doubleToLongBits(units));
+    }
+
+    @BytesMin(Double.BYTES)
+    static double readUnits(BinaryReader reader) {
+        double units = readSignedUnits(reader);
+        if (units < 0) {
+            throw new MalformedEncodingException("a negative number of units: " + units);
+        }
+        return units;
+    }
+
+    @Signed
+    static void writeSignedUnits(BinaryWriter writer, double units) {
+        writeUnits(writer, units);
+    }
+
+    @Signed
+    @BytesMin(Double.BYTES)
+    static double readSignedUnits(BinaryReader reader) {
+        double units = Double.longBitsToDouble(reader.readFixed64());
+        if (Double.isNaN(units) || Math.abs(units) > UNITS_MAX) {
+            throw new MalformedEncodingException("not a number of units: " + units);
+        }
+        return units;
+    }
+
+    static void writePresentItem(BinaryWriter writer, Item item) {
+        ItemCodec.write(writer, item);
+    }
+
+    static Item readPresentItem(BinaryReader reader) {
+        return ItemCodec.readItem(reader);
     }
 
     static void writeItem(BinaryWriter writer, Optional<Item> item) {
@@ -149,34 +199,31 @@ final class Fields {
         return list;
     }
 
-    static <V> void writeMap(
-            BinaryWriter writer, SequencedMap<String, V> map, BiConsumer<BinaryWriter, V> value) {
+    static <K, V> void writeMap(
+            BinaryWriter writer,
+            SequencedMap<K, V> map,
+            BiConsumer<BinaryWriter, K> key,
+            BiConsumer<BinaryWriter, V> value) {
         writer.writeVarint(map.size());
-        for (Map.Entry<String, V> entry : map.entrySet()) {
-            writer.writeString(entry.getKey());
+        for (Map.Entry<K, V> entry : map.entrySet()) {
+            key.accept(writer, entry.getKey());
             value.accept(writer, entry.getValue());
         }
     }
 
-    static <V> SequencedMap<String, V> readMap(
-            BinaryReader reader, Function<BinaryReader, V> value) {
-        int count = reader.readCount(2);
-        SequencedMap<String, V> map = new LinkedHashMap<>();
+    static <K, V> SequencedMap<K, V> readMap(
+            BinaryReader reader,
+            int minBytesEach,
+            Function<BinaryReader, K> key,
+            Function<BinaryReader, V> value) {
+        int count = reader.readCount(minBytesEach);
+        SequencedMap<K, V> map = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            if (map.put(reader.readString(), value.apply(reader)) != null) {
-                throw new MalformedEncodingException("a name that occurs twice");
+            if (map.put(key.apply(reader), value.apply(reader)) != null) {
+                throw new MalformedEncodingException("a key that occurs twice");
             }
         }
         return map;
-    }
-
-    static void writeContents(BinaryWriter writer, Contents contents) {
-        writer.writeVarint(contents.itemCount());
-        writer.writeVarint(contents.sizeBytes());
-    }
-
-    static Contents readContents(BinaryReader reader) {
-        return new Contents(reader.readVarint(), reader.readVarint());
     }
 
     static <T> void writeOptional(

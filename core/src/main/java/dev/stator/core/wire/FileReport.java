@@ -1,7 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
 import java.util.List;
 
 /**
@@ -16,18 +14,5 @@ public record FileReport(long checkedMillis, boolean isRunning, List<String> dam
 
     public FileReport {
         damaged = List.copyOf(damaged);
-    }
-
-    void write(BinaryWriter writer) {
-        writer.writeVarint(checkedMillis);
-        writer.writeBoolean(isRunning);
-        Fields.writeList(writer, damaged, BinaryWriter::writeString);
-    }
-
-    static FileReport read(BinaryReader reader) {
-        return new FileReport(
-                reader.readVarint(),
-                reader.readBoolean(),
-                Fields.readList(reader, 1, BinaryReader::readString));
     }
 }

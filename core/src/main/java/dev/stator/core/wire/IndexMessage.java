@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
+import dev.stator.generator.Tail;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
@@ -16,6 +18,8 @@ import java.util.Optional;
  * What keeps global secondary indexes: auto-admin tells the partitions of a table what indexes it
  * has, and their leaders tell the partitions of the indexes what changed.
  */
+@Tag(13)
+@To(Address.Role.STORAGE)
 public sealed interface IndexMessage extends Message {
     long callId();
 
@@ -31,15 +35,13 @@ public sealed interface IndexMessage extends Message {
         };
     }
 
-    /** What is said only where a leader lacks change records that an index needs, or scrubs it. */
-    sealed interface AboutGap extends IndexMessage {}
-
     /**
      * Auto-admin tells the leader of a partition what its table is like. Repeating it changes
      * nothing. Answered only where it was done.
      *
      * @param version of the table's record that says so
      */
+    @Tag(value = 1, since = FeatureLevel.FIRST)
     record DefineTable(long callId, GroupId group, long version, TableDefinition definition)
             implements IndexMessage {}
 
@@ -50,6 +52,7 @@ public sealed interface IndexMessage extends Message {
      *
      * @param sinceLsn where the shard begins that is to end
      */
+    @Tag(value = 7, since = FeatureLevel.NODES_JOIN)
     record EndStreamShard(long callId, GroupId group, String label, long sinceLsn)
             implements IndexMessage {}
 
@@ -59,12 +62,16 @@ public sealed interface IndexMessage extends Message {
      * @param backfilled those of its indexes that hold all that was in the partition before
      * @param stream the last shard of the stream that the table has or had last
      */
+    @Tag(
+            value = {2, 6},
+            since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record TableDefined(
             long callId,
             GroupId group,
             long version,
             List<TableId> backfilled,
-            Optional<StreamBounds> stream)
+            @Tail(since = FeatureLevel.STREAMS) Optional<StreamBounds> stream)
             implements IndexMessage {
         public TableDefined {
             backfilled = List.copyOf(backfilled);
@@ -80,6 +87,7 @@ public sealed interface IndexMessage extends Message {
      * @param from where the index must be for this to follow
      * @param command to be put in the log as it is; empty to ask where the index is
      */
+    @Tag(value = 3, since = FeatureLevel.FIRST)
     record TakeChanges(long callId, GroupId group, GroupId source, FeedPosition from, Bytes command)
             implements IndexMessage {}
 
@@ -87,10 +95,12 @@ public sealed interface IndexMessage extends Message {
      * Where the partition of the index is with the source, committed: where the sender wanted to
      * have it, or where it must go on from.
      */
+    @Tag(value = 4, since = FeatureLevel.FIRST)
     record ChangesTaken(long callId, GroupId group, GroupId source, FeedPosition position)
             implements IndexMessage {}
 
     /** The partition of the index cannot take or list anything here and now. */
+    @Tag(value = 5, since = FeatureLevel.FIRST)
     record ChangesNotTaken(long callId, GroupId group, GroupId source, Optional<NodeId> leader)
             implements IndexMessage {}
 
@@ -101,14 +111,16 @@ public sealed interface IndexMessage extends Message {
      * @param afterLsn excluded
      * @param toLsn included
      */
+    @Tag(value = 8, since = FeatureLevel.RECORDS_IN_LOG)
     record AskLog(long callId, GroupId group, TableId index, long afterLsn, long toLsn)
-            implements AboutGap {}
+            implements IndexMessage {}
 
     /**
      * The first of the entries that were asked for, without a gap; none where the member lacks the
      * first one, and will not get it.
      */
-    record LogTold(long callId, GroupId group, List<LogEntry> entries) implements AboutGap {
+    @Tag(value = 9, since = FeatureLevel.RECORDS_IN_LOG)
+    record LogTold(long callId, GroupId group, List<LogEntry> entries) implements IndexMessage {
         public LogTold {
             entries = List.copyOf(entries);
         }
@@ -120,9 +132,10 @@ public sealed interface IndexMessage extends Message {
      *
      * @param keyNames the attributes that are wanted of each entry
      */
+    @Tag(value = 10, since = FeatureLevel.RECORDS_IN_LOG)
     record ListEntries(
             long callId, GroupId group, GroupId source, KeyRange range, List<String> keyNames)
-            implements AboutGap {
+            implements IndexMessage {
         public ListEntries {
             keyNames = List.copyOf(keyNames);
         }
@@ -133,8 +146,9 @@ public sealed interface IndexMessage extends Message {
      * with {@link ChangesNotTaken}, or with {@link EntriesListed} of those that exist; {@code more}
      * then says that they were too large for one answer.
      */
+    @Tag(value = 12, since = FeatureLevel.SCRUB)
     record FindEntries(long callId, GroupId group, GroupId source, List<PlacementKey> keys)
-            implements AboutGap {
+            implements IndexMessage {
         public FindEntries {
             keys = List.copyOf(keys);
         }
@@ -145,8 +159,9 @@ public sealed interface IndexMessage extends Message {
      *
      * @param more whether others may follow the last one
      */
+    @Tag(value = 11, since = FeatureLevel.RECORDS_IN_LOG)
     record EntriesListed(long callId, GroupId group, GroupId source, List<Item> keys, boolean more)
-            implements AboutGap {
+            implements IndexMessage {
         public EntriesListed {
             keys = List.copyOf(keys);
         }

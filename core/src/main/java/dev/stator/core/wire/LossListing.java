@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import java.util.List;
 
 /**
@@ -21,9 +22,12 @@ public record LossListing(
     }
 
     public enum Kind {
+        @Tag(0)
         BACKUP,
+        @Tag(1)
         WINDOW,
         /** It can be restored, so there is nothing to accept. See {@link Backup#isShort}. */
+        @Tag(2)
         SHORT_BACKUP
     }
 

@@ -1,14 +1,15 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
 
 /** What is said so that other nodes become members of a group that is there already. */
-public sealed interface MembershipMessage extends Message {
-
-    GroupId group();
+@Tag(14)
+@To(Address.Role.STORAGE)
+public sealed interface MembershipMessage extends Message, Message.ToGroup {
 
     /**
      * Auto-admin asks a leader to exchange members. It is repeated until the leader reports the new
@@ -16,9 +17,11 @@ public sealed interface MembershipMessage extends Message {
      *
      * @param members in the order that all members are to share
      */
+    @Tag(value = 1, since = FeatureLevel.MEMBERS_CHANGE)
     record ChangeMembers(GroupId group, List<Member> members) implements MembershipMessage {}
 
     /** Auto-admin tells a leader of a node that has a replica, and seems to be no member. */
+    @Tag(value = 3, since = FeatureLevel.MEMBERS_CHANGE)
     record TellRemoved(GroupId group, NodeId node) implements MembershipMessage {}
 
     /**
@@ -27,6 +30,7 @@ public sealed interface MembershipMessage extends Message {
      *
      * @param descriptor with the present members
      */
+    @Tag(value = 2, since = FeatureLevel.MEMBERS_CHANGE)
     record JoinGroup(ReplicaDescriptor descriptor) implements MembershipMessage {
         @Override
         public GroupId group() {

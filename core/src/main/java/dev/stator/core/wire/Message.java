@@ -1,5 +1,8 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.generator.Protocol;
+import dev.stator.generator.Tag;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
@@ -8,14 +11,39 @@ import java.util.List;
 /**
  * Everything that roles say to each other. A call identifier is chosen by the caller and comes back
  * in the answer.
+ *
+ * <p>Each record states its tag, its feature level and its recipient, and the generator derives the
+ * code for them. That code tests the kinds in the order in which they are permitted, so those of a
+ * client's request come first.
  */
+@Protocol(
+        handWritten = {
+            Fields.class,
+            IrregularCodec.class,
+            MessageLevels.class,
+            NodeFields.class,
+            PartitionCodec.class,
+            ReplicationCodec.class,
+            SnapshotCodec.class,
+            StreamFields.class,
+            ThrottlingFields.class,
+            FeedPosition.class,
+            GroupRanges.class,
+            ScrubState.class,
+            SnapshotCursor.class
+        },
+        parts = {StreamDescriptor.class, TableContents.class, TransferSpec.Compression.class},
+        recipients = To.class)
 public sealed interface Message
         permits Message.Replication,
                 Message.Bundle,
                 Message.BetweenNodes,
-                Message.DiskFull,
                 Message.PartitionCall,
                 Message.PartitionAnswer,
+                MetadataMessage,
+                TokenMessage,
+                IndexMessage,
+                Message.DiskFull,
                 Message.HostReplica,
                 Message.ReplicaHosted,
                 Message.DropReplica,
@@ -23,22 +51,28 @@ public sealed interface Message
                 Message.Scrub,
                 Message.AboutSpool,
                 SnapshotMessage,
-                IndexMessage,
                 MembershipMessage,
                 SplitMessage,
                 ThrottlingMessage,
-                TokenMessage,
                 CanaryMessage,
-                MetadataMessage,
                 AdminMessage {
 
+    /** Marks a message that a storage node gives to the shard of this group. */
+    interface ToGroup {
+        GroupId group();
+    }
+
     /** Between the members of one group. */
-    record Replication(GroupId group, GroupMessage message) implements Message {}
+    @Tag(value = 1, since = FeatureLevel.FIRST)
+    @To(Address.Role.STORAGE)
+    record Replication(GroupId group, GroupMessage message) implements Message, ToGroup {}
 
     /**
      * What groups of one shard say to the same shard of another node, in their order. It exists
      * between the transports of two processes only: a shard is given the single messages.
      */
+    @Tag(value = 16, since = FeatureLevel.BUNDLES)
+    @To(Address.Role.STORAGE)
     record Bundle(List<Replication> messages) implements Message {
         public Bundle {
             messages = List.copyOf(messages);
@@ -46,9 +80,18 @@ public sealed interface Message
     }
 
     /** Between a leader and the members whose copies it compares. */
-    record Scrub(ScrubMessage message) implements Message {}
+    @Tag(value = 41, since = FeatureLevel.SCRUB)
+    @To(Address.Role.STORAGE)
+    record Scrub(ScrubMessage message) implements Message, ToGroup {
+        @Override
+        public GroupId group() {
+            return message.group();
+        }
+    }
 
     /** Between the leading auto-admin and the auto-admins of the storage nodes. */
+    @Tag(42)
+    @To(Address.Role.ADMIN)
     sealed interface AboutSpool extends Message {}
 
     /**
@@ -56,15 +99,25 @@ public sealed interface Message
      *
      * @param callId rises within a term, so that a node can ignore orders that come late
      */
+    @Tag(
+            value = {1, 3},
+            since = FeatureLevel.ARCHIVE)
     record OrderSpool(long term, long callId, ArchiveOrders orders) implements AboutSpool {}
 
     /** Answers {@link OrderSpool}. */
+    @Tag(
+            value = {2, 4},
+            since = FeatureLevel.ARCHIVE)
     record SpoolReported(long callId, ArchiveReport report) implements AboutSpool {}
 
     /** Between two storage nodes. */
+    @Tag(value = 2, since = FeatureLevel.FIRST)
+    @To(Address.Role.STORAGE)
     record BetweenNodes(NodeMessage message) implements Message {}
 
     /** A shard tells the same shard of another node that its disk is full, or has room again. */
+    @Tag(value = 19, since = FeatureLevel.FULL_DISKS)
+    @To(Address.Role.STORAGE)
     record DiskFull(boolean isFull) implements Message {}
 
     /**
@@ -72,8 +125,12 @@ public sealed interface Message
      *
      * @param waiter only a call with a deadline may be dropped or refused for overload
      */
+    @Tag(
+            value = {3, 40},
+            since = FeatureLevel.FIRST)
+    @To(Address.Role.STORAGE)
     record PartitionCall(long callId, GroupId group, PartitionRequest<?> request, Waiter waiter)
-            implements Message {
+            implements Message, ToGroup {
         /** A call of the system, which is served however long it has waited. */
         public PartitionCall(long callId, GroupId group, PartitionRequest<?> request) {
             this(callId, group, request, Waiter.NONE);
@@ -101,17 +158,32 @@ public sealed interface Message
         }
     }
 
+    @Tag(value = 4, since = FeatureLevel.FIRST)
+    @To({Address.Role.ROUTER, Address.Role.ADMIN})
     record PartitionAnswer(long callId, PartitionResponse response) implements Message {}
 
     /** Auto-admin asks a node to host a replica. Repeating it changes nothing. */
-    record HostReplica(long callId, ReplicaDescriptor descriptor) implements Message {}
+    @Tag(value = 5, since = FeatureLevel.FIRST)
+    @To(Address.Role.STORAGE)
+    record HostReplica(long callId, ReplicaDescriptor descriptor) implements Message, ToGroup {
+        @Override
+        public GroupId group() {
+            return descriptor.group();
+        }
+    }
 
     /** The replica exists on disk. */
+    @Tag(value = 6, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record ReplicaHosted(long callId, GroupId group) implements Message {}
 
     /** Auto-admin asks a node to drop its replica and its items. Repeating it changes nothing. */
-    record DropReplica(long callId, GroupId group) implements Message {}
+    @Tag(value = 7, since = FeatureLevel.FIRST)
+    @To(Address.Role.STORAGE)
+    record DropReplica(long callId, GroupId group) implements Message, ToGroup {}
 
     /** The replica does not exist (any more), on disk too. */
+    @Tag(value = 8, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record ReplicaDropped(long callId, GroupId group) implements Message {}
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /** What MemDS is told and asked, and what storage nodes report of their groups. */
+@Tag(11)
 public sealed interface MetadataMessage extends Message {
 
     /**
@@ -34,6 +36,8 @@ public sealed interface MetadataMessage extends Message {
      * A storage node tells every MemDS and every auto-admin what it leads: what changed, and a
      * slice of the rest in turn.
      */
+    @Tag(value = 1, since = FeatureLevel.FIRST)
+    @To({Address.Role.MEMDS, Address.Role.ADMIN})
     record PushRoutes(List<GroupRoute> routes) implements MetadataMessage {
         public PushRoutes {
             routes = List.copyOf(routes);
@@ -48,6 +52,8 @@ public sealed interface MetadataMessage extends Message {
     record MadeSplit(GroupId parent, OwnedPartition child) {}
 
     /** A storage node tells every MemDS the splits of the groups of a {@link PushRoutes}. */
+    @Tag(value = 26, since = FeatureLevel.SPLITS_ANNOUNCED)
+    @To(Address.Role.MEMDS)
     record PushSplits(List<MadeSplit> splits) implements MetadataMessage {
         public PushSplits {
             splits = List.copyOf(splits);
@@ -71,6 +77,8 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /** A storage node tells every auto-admin what it has counted, a slice in turn. */
+    @Tag(value = 9, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record ContentsCounted(List<GroupContents> groups) implements MetadataMessage {
         public ContentsCounted {
             groups = List.copyOf(groups);
@@ -91,6 +99,8 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /** A storage node tells every auto-admin how members keep up, a slice in turn. */
+    @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
+    @To(Address.Role.ADMIN)
     record ProgressTold(List<GroupProgress> groups) implements MetadataMessage {
         public ProgressTold {
             groups = List.copyOf(groups);
@@ -98,6 +108,8 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /** A storage node tells every auto-admin of replicas that it has, a slice in turn. */
+    @Tag(value = 2, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record ReplicasHeld(List<GroupId> groups) implements MetadataMessage {
         public ReplicasHeld {
             groups = List.copyOf(groups);
@@ -108,6 +120,8 @@ public sealed interface MetadataMessage extends Message {
      * Auto-admin answers {@link ReplicasHeld} with groups that no table has or will ever have, a
      * slice in turn. It tells the auto-admin of that node the same.
      */
+    @Tag(value = 25, since = FeatureLevel.GROUPS_END)
+    @To({Address.Role.STORAGE, Address.Role.ADMIN})
     record GroupsEnded(GroupRanges groups) implements MetadataMessage {}
 
     /**
@@ -158,6 +172,8 @@ public sealed interface MetadataMessage extends Message {
      *     and since whose answer the sender has proved that it leads; zero if there is none
      * @param removed tables that take no more requests
      */
+    @Tag(value = 3, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
     record PushTables(
             long callId,
             long term,
@@ -204,6 +220,8 @@ public sealed interface MetadataMessage extends Message {
      *     table above its range, whose last piece is yet to come
      * @param pieces of these tables
      */
+    @Tag(value = 20, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
     record PushPieces(PushTables outlines, List<TablePiece> pieces) implements MetadataMessage {
         public PushPieces {
             pieces = List.copyOf(pieces);
@@ -214,6 +232,8 @@ public sealed interface MetadataMessage extends Message {
     record Branch(Bytes prefix, Bytes digest) {}
 
     /** A MemDS node asks another one what it has in these branches, where that differs. */
+    @Tag(value = 23, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
     record CompareRoutes(long callId, List<Branch> branches) implements MetadataMessage {
         public CompareRoutes {
             branches = List.copyOf(branches);
@@ -226,6 +246,8 @@ public sealed interface MetadataMessage extends Message {
      * @param branches right below those that differ
      * @param routes of the partitions at which those that differ begin
      */
+    @Tag(value = 24, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
     record RoutesCompared(long callId, List<Branch> branches, List<GroupRoute> routes)
             implements MetadataMessage {
         public RoutesCompared {
@@ -239,21 +261,31 @@ public sealed interface MetadataMessage extends Message {
      *
      * @param ready whether the sender has been told of everything in this term
      */
+    @Tag(value = 4, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
     record TablesTaken(long callId, long term, boolean ready) implements MetadataMessage {}
 
     /**
      * Auto-admin tells a node which nodes the cluster has. It does so again and again, one node in
      * turn.
      */
+    @Tag(value = 10, since = FeatureLevel.NODES_JOIN)
+    @To(Address.Role.ADMIN)
     record PushNodes(NodeList nodes) implements MetadataMessage {}
 
     /** Auto-admin asks a node how full and how busy it is. */
+    @Tag(value = 12, since = FeatureLevel.PLACEMENT)
+    @To(Address.Role.ADMIN)
     record AskUsage(long callId) implements MetadataMessage {}
 
     /** The answer to {@link AskUsage}. */
+    @Tag(value = 13, since = FeatureLevel.PLACEMENT)
+    @To(Address.Role.ADMIN)
     record UsageTold(long callId, NodeUsage usage) implements MetadataMessage {}
 
     /** A router asks for a table by account and name. */
+    @Tag(value = 5, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
     record FindTable(long callId, String accountId, String tableName) implements MetadataMessage {}
 
     /**
@@ -263,19 +295,25 @@ public sealed interface MetadataMessage extends Message {
      * @param ready whether this MemDS node knows of every table that is ACTIVE and of none that is
      *     no more; where not, another one may know better
      */
+    @Tag(value = 6, since = FeatureLevel.FIRST)
+    @To(Address.Role.ROUTER)
     record TableFound(long callId, Optional<TableDescriptor> table, boolean ready)
             implements MetadataMessage {}
 
     /** Which of a table's partitions is meant. */
     sealed interface Spot {
         /** The one that holds the key: the floor of the key among the partitions' first keys. */
+        @Tag(1)
         record At(PlacementKey key) implements Spot {}
 
         /** The one that holds the keys right below the key; the last one where there is no key. */
+        @Tag(2)
         record Below(Optional<PlacementKey> key) implements Spot {}
     }
 
     /** A router asks for a partition of a table. */
+    @Tag(value = 7, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
     record FindPartition(long callId, TableId table, Spot spot) implements MetadataMessage {}
 
     /**
@@ -283,13 +321,19 @@ public sealed interface MetadataMessage extends Message {
      *
      * @param ready as in {@link TableFound}
      */
+    @Tag(value = 8, since = FeatureLevel.FIRST)
+    @To(Address.Role.ROUTER)
     record PartitionFound(long callId, Optional<PartitionRoute> route, boolean ready)
             implements MetadataMessage {}
 
     /** A router that has the outline of a table asks for the partition that a group holds. */
+    @Tag(value = 21, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
     record FindGroup(long callId, TableId table, GroupId group) implements MetadataMessage {}
 
     /** The answer to {@link FindGroup}: the partition as the record of the table has it. */
+    @Tag(value = 22, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.ROUTER)
     record GroupFound(long callId, Optional<PartitionDescriptor> partition)
             implements MetadataMessage {}
 

@@ -57,6 +57,29 @@ final class PartitionCodec {
 
     private PartitionCodec() {}
 
+    /** A call with a deadline has a tag of its own. */
+    static boolean hasSecondTag(Message.PartitionCall call) {
+        return call.hasDeadline();
+    }
+
+    static void write(BinaryWriter writer, Message.PartitionCall call) {
+        writer.writeVarint(call.callId());
+        Fields.writeGroup(writer, call.group());
+        write(writer, call.request());
+        if (call.hasDeadline()) {
+            writer.writeVarint(call.waiter().account());
+            writer.writeVarint(call.timeLeftMillis());
+        }
+    }
+
+    static Message.PartitionCall readCall(BinaryReader reader, boolean hasDeadline) {
+        return new Message.PartitionCall(
+                reader.readVarint(),
+                Fields.readGroup(reader),
+                readRequest(reader),
+                hasDeadline ? new Waiter(reader.readVarint(), reader.readVarint32()) : Waiter.NONE);
+    }
+
     static void write(BinaryWriter writer, PartitionRequest<?> request) {
         switch (request) {
             case PartitionRequest.Write write -> writeWrite(writer, write);
@@ -275,13 +298,13 @@ final class PartitionCodec {
     }
 
     private static void write(BinaryWriter writer, PartitionRequest.IndexKey key) {
-        TableFields.write(writer, key.attribute());
+        DerivedCodec.writeKeyAttribute(writer, key.attribute());
         writer.writeBoolean(key.isPartitionKey());
     }
 
     private static PartitionRequest.IndexKey readIndexKey(BinaryReader reader) {
         return new PartitionRequest.IndexKey(
-                TableFields.readAttribute(reader), reader.readBoolean());
+                DerivedCodec.readKeyAttribute(reader), reader.readBoolean());
     }
 
     static void write(BinaryWriter writer, PartitionResponse response) {
@@ -298,7 +321,7 @@ final class PartitionCodec {
             }
             case PartitionResponse.Refused(var error, int sizeBytes) -> {
                 writer.writeByte(REFUSED);
-                ErrorCodec.write(writer, error);
+                DerivedCodec.writeApiError(writer, error);
                 writer.writeZigzag(sizeBytes);
             }
             case PartitionResponse.Got(var item, int sizeBytes) -> {
@@ -435,7 +458,8 @@ final class PartitionCodec {
                     new PartitionResponse.ConditionFailed(
                             readAnsweredItem(reader), reader.readZigzag32());
             case REFUSED ->
-                    new PartitionResponse.Refused(ErrorCodec.read(reader), reader.readZigzag32());
+                    new PartitionResponse.Refused(
+                            DerivedCodec.readApiError(reader), reader.readZigzag32());
             case GOT -> new PartitionResponse.Got(readAnsweredItem(reader), reader.readZigzag32());
             case PAGE ->
                     new PartitionResponse.Page(

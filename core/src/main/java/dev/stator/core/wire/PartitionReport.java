@@ -1,7 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
 
@@ -20,7 +18,6 @@ public record PartitionReport(
         Contents contents,
         SplitMessage.Finding heat,
         String split) {
-    static final int BYTES_MIN = 12;
 
     /**
      * What it is a partition of.
@@ -36,26 +33,5 @@ public record PartitionReport(
     /** Returns the same with another leader. */
     public PartitionReport ledBy(String node) {
         return new PartitionReport(owner, range, node, contents, heat, split);
-    }
-
-    static void write(BinaryWriter writer, PartitionReport report) {
-        writer.writeString(report.owner.accountId);
-        writer.writeString(report.owner.table);
-        writer.writeString(report.owner.index);
-        Fields.writeRange(writer, report.range);
-        writer.writeString(report.leader);
-        Fields.writeContents(writer, report.contents);
-        SplitCodec.writeFinding(writer, report.heat);
-        writer.writeString(report.split);
-    }
-
-    static PartitionReport read(BinaryReader reader) {
-        return new PartitionReport(
-                new Owner(reader.readString(), reader.readString(), reader.readString()),
-                Fields.readRange(reader),
-                reader.readString(),
-                Fields.readContents(reader),
-                SplitCodec.readFinding(reader),
-                reader.readString());
     }
 }

@@ -1,7 +1,6 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
+import dev.stator.generator.Tag;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -16,20 +15,18 @@ import java.util.Optional;
  */
 public record ReplicaReport(
         GroupId group, Content content, Ballot leaderBallot, Optional<Leading> leading) {
-    /** A group, a content, a ballot, and no leadership. */
-    static final int BYTES_MIN = 4 + Fields.NODE_BYTES;
-
-    private static final EnumCode<Content> CONTENTS =
-            EnumCode.of(
-                    List.of(Content.WHOLE, Content.INCOMPLETE, Content.DAMAGED, Content.STOPPED));
 
     /** What a replica has of its items. */
     public enum Content {
+        @Tag(0)
         WHOLE,
         /** It has none: it waits for a snapshot, or is a log replica. */
+        @Tag(1)
         INCOMPLETE,
+        @Tag(2)
         DAMAGED,
         /** It takes no part in its group. */
+        @Tag(3)
         STOPPED
     }
 
@@ -42,41 +39,4 @@ public record ReplicaReport(
 
     /** A member, and how many entries of the leader's log it has not confirmed. */
     public record MemberLag(Member member, long missingEntries) {}
-
-    static void write(BinaryWriter writer, ReplicaReport report) {
-        Fields.writeGroup(writer, report.group);
-        CONTENTS.write(writer, report.content);
-        Fields.writeBallot(writer, report.leaderBallot);
-        Fields.writeOptional(writer, report.leading, ReplicaReport::writeLeading);
-    }
-
-    private static void writeLeading(BinaryWriter writer, Leading leading) {
-        writer.writeVarint(leading.committedLsn());
-        writer.writeVarint(leading.lastLsn());
-        Fields.writeList(
-                writer,
-                leading.members(),
-                (to, lag) -> {
-                    Fields.writeMember(to, lag.member());
-                    to.writeVarint(lag.missingEntries());
-                });
-    }
-
-    static ReplicaReport read(BinaryReader reader) {
-        return new ReplicaReport(
-                Fields.readGroup(reader),
-                CONTENTS.read(reader),
-                Fields.readBallot(reader),
-                Fields.readOptional(reader, ReplicaReport::readLeading));
-    }
-
-    private static Leading readLeading(BinaryReader reader) {
-        return new Leading(
-                reader.readVarint(),
-                reader.readVarint(),
-                Fields.readList(
-                        reader,
-                        Fields.MEMBER_BYTES + 1,
-                        from -> new MemberLag(Fields.readMember(from), from.readVarint())));
-    }
 }

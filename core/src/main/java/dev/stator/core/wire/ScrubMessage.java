@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import dev.stator.model.Bytes;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -23,10 +24,12 @@ public sealed interface ScrubMessage {
      * @param bytesMax the reading ends with the row that reaches this size
      * @param ofEachRow whether each row is to be listed with a digest of its own
      */
+    @Tag(value = 1, since = FeatureLevel.SCRUB)
     record DigestWanted(GroupId group, long lsn, Bytes from, int bytesMax, boolean ofEachRow)
             implements ScrubMessage {}
 
     /** Answers {@link DigestWanted}. */
+    @Tag(value = 2, since = FeatureLevel.SCRUB)
     record DigestFound(GroupId group, long lsn, boolean ofEachRow, Digest digest)
             implements ScrubMessage {}
 
@@ -35,12 +38,14 @@ public sealed interface ScrubMessage {
      *
      * @param isUnreadable whether it has one that fails a checksum
      */
+    @Tag(value = 3, since = FeatureLevel.SCRUB)
     record NoDigest(GroupId group, long lsn, boolean isUnreadable) implements ScrubMessage {}
 
     /**
      * Tells a member to keep its rows of these keys as evidence, and then to replace the range from
      * the first to the last key by the rows of the source.
      */
+    @Tag(value = 4, since = FeatureLevel.SCRUB)
     record HealWanted(GroupId group, long lsn, NodeId source, List<Bytes> keys)
             implements ScrubMessage {
         public HealWanted {
@@ -49,6 +54,7 @@ public sealed interface ScrubMessage {
     }
 
     /** Answers {@link HealWanted}, once the new rows are durable or nothing more is tried. */
+    @Tag(value = 5, since = FeatureLevel.SCRUB)
     record HealEnded(GroupId group, long lsn, boolean isHealed) implements ScrubMessage {}
 
     /**

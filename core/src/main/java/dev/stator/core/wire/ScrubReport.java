@@ -1,7 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
 import dev.stator.replication.GroupId;
 
 /**
@@ -12,23 +10,4 @@ import dev.stator.replication.GroupId;
  *     the partition
  */
 public record ScrubReport(
-        GroupId group, long lsn, ScrubState state, long ageMillis, boolean isOverdue) {
-    static final int BYTES_MIN = 9;
-
-    static void write(BinaryWriter writer, ScrubReport report) {
-        Fields.writeGroup(writer, report.group);
-        writer.writeVarint(report.lsn);
-        report.state.write(writer);
-        writer.writeVarint(report.ageMillis);
-        writer.writeBoolean(report.isOverdue);
-    }
-
-    static ScrubReport read(BinaryReader reader) {
-        return new ScrubReport(
-                Fields.readGroup(reader),
-                reader.readVarint(),
-                ScrubState.read(reader),
-                reader.readVarint(),
-                reader.readBoolean());
-    }
-}
+        GroupId group, long lsn, ScrubState state, long ageMillis, boolean isOverdue) {}

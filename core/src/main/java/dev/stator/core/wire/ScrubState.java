@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.BytesMin;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -144,6 +145,7 @@ public record ScrubState(
         Fields.writeList(writer, findings, ScrubFinding::write);
     }
 
+    @BytesMin(5)
     public static ScrubState read(BinaryReader reader) {
         return new ScrubState(
                 reader.readVarint(),

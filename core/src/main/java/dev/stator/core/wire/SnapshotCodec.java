@@ -4,34 +4,18 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.SnapshotMessage.RowsFound;
-import dev.stator.core.wire.SnapshotMessage.RowsWanted;
-import dev.stator.core.wire.SnapshotMessage.SenderBusy;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
-import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
-import dev.stator.core.wire.SnapshotMessage.SnapshotRefused;
-import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
-import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
 import dev.stator.core.wire.SnapshotMessage.Span;
+import dev.stator.generator.BytesMin;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.replication.GroupId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of snapshots. Each is a kind of message of its own, see {@link MessageCodec}. */
+/** The chunks of snapshots, and the rows in them. They are read without a copy. */
 final class SnapshotCodec {
-    static final int SENDER_BUSY = 24;
-    static final int CHUNK = 9;
-    static final int TAKEN = 10;
-    static final int OFFER = 20;
-    static final int WANTED = 21;
-    static final int CHUNK_WITH_SPAN = 22;
-    static final int REFUSED = 23;
-    static final int ROWS_WANTED = 30;
-    static final int ROWS_FOUND = 31;
 
     private static final int PUT = 1;
     private static final int DELETE = 2;
@@ -46,71 +30,30 @@ final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    static void write(BinaryWriter writer, SnapshotMessage message) {
-        writer.writeByte(
-                switch (message) {
-                    case SenderBusy _ -> SENDER_BUSY;
-                    case SnapshotOffer _ -> OFFER;
-                    case SnapshotWanted _ -> WANTED;
-                    case SnapshotChunk chunk -> chunk.span().isEmpty() ? CHUNK : CHUNK_WITH_SPAN;
-                    case SnapshotTaken _ -> TAKEN;
-                    case SnapshotRefused _ -> REFUSED;
-                    case RowsWanted _ -> ROWS_WANTED;
-                    case RowsFound _ -> ROWS_FOUND;
-                });
-        Fields.writeGroup(writer, message.group());
-        writer.writeVarint(message.snapshotId());
-        switch (message) {
-            case SenderBusy _ -> {}
-            case SnapshotOffer offer -> writer.writeVarint(offer.lsn());
-            case SnapshotWanted wanted -> wanted.cursor().write(writer);
-            case SnapshotChunk chunk -> writeChunk(writer, chunk);
-            case SnapshotTaken taken -> writer.writeVarint(taken.index());
-            case SnapshotRefused _ -> {}
-            case RowsWanted wanted -> {
-                writeRange(writer, wanted.range());
-                writer.writeVarint(wanted.notBelowLsn());
-            }
-            case RowsFound found -> {
-                writeRange(writer, found.range());
-                writer.writeVarint(found.lsn());
-                Fields.writeList(writer, found.rows(), SnapshotCodec::writeWrite);
-            }
-        }
+    static boolean hasSecondTag(SnapshotChunk chunk) {
+        return chunk.span().isPresent();
     }
 
-    static SnapshotMessage read(BinaryReader reader, int kind) {
-        GroupId group = Fields.readGroup(reader);
-        long id = reader.readVarint();
-        return switch (kind) {
-            case SENDER_BUSY -> new SenderBusy(group, id);
-            case OFFER -> new SnapshotOffer(group, id, reader.readVarint());
-            case WANTED -> new SnapshotWanted(group, id, SnapshotCursor.read(reader));
-            case ROWS_WANTED -> new RowsWanted(group, id, readRange(reader), reader.readVarint());
-            case ROWS_FOUND ->
-                    new RowsFound(
-                            group, id, readRange(reader), reader.readVarint(), readWrites(reader));
-            case REFUSED -> new SnapshotRefused(group, id);
-            case TAKEN -> new SnapshotTaken(group, id, reader.readVarint32());
-            default ->
-                    new SnapshotChunk(
-                            group,
-                            id,
-                            reader.readVarint32(),
-                            reader.readVarint(),
-                            reader.readByteArray(),
-                            readWrites(reader),
-                            reader.readBoolean(),
-                            kind == CHUNK ? Optional.empty() : Optional.of(readSpan(reader)));
-        };
+    static SnapshotChunk readChunk(BinaryReader reader, boolean hasSpan) {
+        return new SnapshotChunk(
+                Fields.readGroup(reader),
+                reader.readVarint(),
+                reader.readVarint32(),
+                reader.readVarint(),
+                reader.readByteArray(),
+                readWrites(reader),
+                reader.readBoolean(),
+                hasSpan ? Optional.of(readSpan(reader)) : Optional.empty());
     }
 
-    private static void writeChunk(BinaryWriter writer, SnapshotChunk chunk) {
+    static void writeChunk(BinaryWriter writer, SnapshotChunk chunk) {
         int bytes = CHUNK_OVERHEAD_BYTES;
         for (StoreWrite write : chunk.writes()) {
             bytes += WRITE_OVERHEAD_BYTES + write.sizeBytes();
         }
         writer.reserve(bytes);
+        Fields.writeGroup(writer, chunk.group());
+        writer.writeVarint(chunk.snapshotId());
         writer.writeVarint(chunk.index());
         writer.writeVarint(chunk.lsn());
         writer.writeBytes(chunk.state());
@@ -147,12 +90,12 @@ final class SnapshotCodec {
         return new RangeDelete(readRange(reader));
     }
 
-    private static void writeRange(BinaryWriter writer, StoreRange range) {
+    static void writeRange(BinaryWriter writer, StoreRange range) {
         writer.writeBytes(range.from());
         writer.writeBytes(range.to());
     }
 
-    private static StoreRange readRange(BinaryReader reader) {
+    static StoreRange readRange(BinaryReader reader) {
         byte[] from = reader.readByteArray();
         byte[] to = reader.readByteArray();
         if (Arrays.compareUnsigned(from, to) > 0) {
@@ -161,7 +104,7 @@ final class SnapshotCodec {
         return new StoreRange(from, to);
     }
 
-    private static void writeWrite(BinaryWriter writer, StoreWrite write) {
+    static void writeWrite(BinaryWriter writer, StoreWrite write) {
         switch (write) {
             case StoreWrite.Put(byte[] key, StoreValue value) -> {
                 writer.writeByte(PUT);
@@ -182,7 +125,8 @@ final class SnapshotCodec {
         return new StoreValue(reader.unsafeArray(), reader.skip(length), length);
     }
 
-    private static StoreWrite readWrite(BinaryReader reader) {
+    @BytesMin(CHANGE_BYTES_MIN)
+    static StoreWrite readWrite(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
             case PUT -> new StoreWrite.Put(reader.readByteArray(), readValue(reader));

@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.generator.Tag;
 import dev.stator.replication.GroupId;
 import java.util.Arrays;
 import java.util.List;
@@ -14,25 +15,27 @@ import java.util.Optional;
  * offer, and chunks have no span. A replica that repairs damage has single ranges copied, from any
  * member.
  */
-public sealed interface SnapshotMessage extends Message {
-
-    GroupId group();
+@To(Address.Role.STORAGE)
+public sealed interface SnapshotMessage extends Message, Message.ToGroup {
 
     /** Rises with each transfer of one sender. */
     long snapshotId();
 
     /** The sender has clients to serve: the receiver is to take the rows of all at its pace. */
+    @Tag(value = 24, since = FeatureLevel.SHARED_PACE)
     record SenderBusy(GroupId group, long snapshotId) implements SnapshotMessage {}
 
     /**
      * @param lsn up to where the sender's store has the log applied
      */
+    @Tag(value = 20, since = FeatureLevel.SNAPSHOT_FILES)
     record SnapshotOffer(GroupId group, long snapshotId, long lsn) implements SnapshotMessage {}
 
     /**
      * @param cursor what the receiver has of earlier transfers. The start with an LSN says that it
      *     has all items of that LSN, and gives them up for a whole copy only
      */
+    @Tag(value = 21, since = FeatureLevel.SNAPSHOT_FILES)
     record SnapshotWanted(GroupId group, long snapshotId, SnapshotCursor cursor)
             implements SnapshotMessage {}
 
@@ -43,6 +46,9 @@ public sealed interface SnapshotMessage extends Message {
      * @param lsn up to where the log is applied in all that was sent, this chunk included
      * @param state that goes with the LSN
      */
+    @Tag(
+            value = {9, 22},
+            since = FeatureLevel.FIRST)
     record SnapshotChunk(
             GroupId group,
             long snapshotId,
@@ -103,9 +109,11 @@ public sealed interface SnapshotMessage extends Message {
      * Another replica on the receiver's node has some of the keys, or a file cannot be written; the
      * sender is to try later.
      */
+    @Tag(value = 23, since = FeatureLevel.SPLITS)
     record SnapshotRefused(GroupId group, long snapshotId) implements SnapshotMessage {}
 
     /** The receiver has all chunks up to this one; after the last one, on its disk. */
+    @Tag(value = 10, since = FeatureLevel.FIRST)
     record SnapshotTaken(GroupId group, long snapshotId, int index) implements SnapshotMessage {}
 
     /**
@@ -114,6 +122,7 @@ public sealed interface SnapshotMessage extends Message {
      * @param snapshotId of this question
      * @param notBelowLsn up to where the log must be applied in the rows
      */
+    @Tag(value = 30, since = FeatureLevel.REPAIRS)
     record RowsWanted(GroupId group, long snapshotId, StoreRange range, long notBelowLsn)
             implements SnapshotMessage {}
 
@@ -122,6 +131,7 @@ public sealed interface SnapshotMessage extends Message {
      *     end of that range, where there is none
      * @param rows all that this part has at the LSN
      */
+    @Tag(value = 31, since = FeatureLevel.REPAIRS)
     record RowsFound(
             GroupId group, long snapshotId, StoreRange range, long lsn, List<StoreWrite> rows)
             implements SnapshotMessage {}

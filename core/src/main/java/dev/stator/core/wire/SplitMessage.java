@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.TableDefinition;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What is said so that a partition becomes two. */
+@Tag(15)
 public sealed interface SplitMessage extends Message {
     /** The longest key at which a partition is split: its state in the store holds two of them. */
     int KEY_BYTES_MAX = 512;
@@ -16,13 +18,18 @@ public sealed interface SplitMessage extends Message {
     /** What follows for a partition from its requests, or from its size. */
     enum Verdict {
         /** It is not hot, or not for long enough. */
+        @Tag(0)
         CALM,
         /** It is hot, and both parts would get requests. */
+        @Tag(1)
         SPLIT_FOR_HEAT,
         /** One item or item collection has the load. A split can only take its neighbours away. */
+        @Tag(2)
         HOT_KEY,
         /** The requests move along the keys: one part would get all of them. */
+        @Tag(3)
         SEQUENTIAL,
+        @Tag(4)
         SPLIT_FOR_SIZE
     }
 
@@ -48,6 +55,8 @@ public sealed interface SplitMessage extends Message {
     }
 
     /** A storage node tells every auto-admin of its hottest and largest partitions. */
+    @Tag(value = 1, since = FeatureLevel.SPLITS)
+    @To(Address.Role.ADMIN)
     record FindingsTold(List<Finding> findings) implements SplitMessage {
         public FindingsTold {
             findings = List.copyOf(findings);
@@ -61,9 +70,11 @@ public sealed interface SplitMessage extends Message {
      * @param first the member that is to lead the child
      * @param table empty for a partition of an index
      */
+    @Tag(value = 2, since = FeatureLevel.SPLITS)
+    @To(Address.Role.STORAGE)
     record SplitPartition(
             GroupId group, GroupId child, PlacementKey key, NodeId first, Optional<TableView> table)
-            implements SplitMessage {}
+            implements SplitMessage, ToGroup {}
 
     /**
      * What auto-admin goes by.
@@ -80,6 +91,8 @@ public sealed interface SplitMessage extends Message {
      * @param lsn of the entry that made it; zero where it was declined
      * @param obstacle why it was declined, for people; empty where this leader does not know
      */
+    @Tag(value = 3, since = FeatureLevel.SPLITS)
+    @To(Address.Role.ADMIN)
     record SplitDecided(GroupId group, GroupId child, long lsn, String obstacle)
             implements SplitMessage {}
 
@@ -89,5 +102,12 @@ public sealed interface SplitMessage extends Message {
      *
      * @param lsn of the split
      */
-    record HostChild(ReplicaDescriptor descriptor, long lsn) implements SplitMessage {}
+    @Tag(value = 4, since = FeatureLevel.SPLITS)
+    @To(Address.Role.STORAGE)
+    record HostChild(ReplicaDescriptor descriptor, long lsn) implements SplitMessage, ToGroup {
+        @Override
+        public GroupId group() {
+            return descriptor.group();
+        }
+    }
 }

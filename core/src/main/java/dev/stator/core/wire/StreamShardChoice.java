@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import dev.stator.replication.GroupId;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ public sealed interface StreamShardChoice {
     StreamShardChoice NONE = new OfGroup(GroupId.SYSTEM.value());
 
     /** Chooses the shards of one partition. */
+    @Tag(1)
     record OfGroup(long groupId) implements StreamShardChoice {}
 
     /**
@@ -17,6 +19,7 @@ public sealed interface StreamShardChoice {
      * @param after only shards after this one are chosen
      * @param parent only the children of this shard are chosen
      */
+    @Tag(2)
     record First(int count, Optional<StreamShardName> after, Optional<StreamShardName> parent)
             implements StreamShardChoice {}
 }

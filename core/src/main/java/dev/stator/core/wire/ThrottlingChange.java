@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tag;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,13 +23,21 @@ public record ThrottlingChange(
 
     /** The numbers of the setting. */
     public enum Parameter {
+        @Tag(0)
         PARTITION_READ_UNITS("PartitionReadUnits"),
+        @Tag(1)
         PARTITION_WRITE_UNITS("PartitionWriteUnits"),
+        @Tag(2)
         BURST_SECONDS("BurstSeconds"),
+        @Tag(3)
         DOUBLING_SECONDS("DoublingSeconds"),
+        @Tag(4)
         TABLE_READ_UNITS("TableReadUnits"),
+        @Tag(5)
         TABLE_WRITE_UNITS("TableWriteUnits"),
+        @Tag(6)
         ACCOUNT_READ_UNITS("AccountReadUnits"),
+        @Tag(7)
         ACCOUNT_WRITE_UNITS("AccountWriteUnits");
 
         private final String member;

@@ -49,7 +49,7 @@ public record ThrottlingSetting(
     public Bytes encode() {
         BinaryWriter out = new BinaryWriter();
         out.writeByte(FORM);
-        ThrottlingCodec.write(out, this);
+        ThrottlingFields.write(out, this);
         return out.toBytes();
     }
 
@@ -60,7 +60,7 @@ public record ThrottlingSetting(
         if (form != FORM) {
             throw Fields.unknown("form of the setting of throttling", form);
         }
-        ThrottlingSetting setting = ThrottlingCodec.readSetting(in);
+        ThrottlingSetting setting = ThrottlingFields.readSetting(in);
         in.expectEnd();
         return setting;
     }

@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -7,11 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Between routers and global admission control (GAC), which has the address of MemDS. */
+@Tag(51)
 public sealed interface TokenMessage extends Message {
     /** The claims in one message at most. */
     int CLAIMS_MAX = 1_000;
 
     /** A router asks for tokens. Without claims it only asks whether the node answers. */
+    @Tag(value = 1, since = FeatureLevel.THROTTLING)
+    @To(Address.Role.MEMDS)
     record AskTokens(long callId, List<Claim> claims) implements TokenMessage {
         public AskTokens {
             claims = List.copyOf(claims);
@@ -19,6 +24,8 @@ public sealed interface TokenMessage extends Message {
     }
 
     /** Answers {@link AskTokens} with one grant for each claim, in their order. */
+    @Tag(value = 2, since = FeatureLevel.THROTTLING)
+    @To(Address.Role.ROUTER)
     record GrantTokens(long callId, List<Grant> grants) implements TokenMessage {
         public GrantTokens {
             grants = List.copyOf(grants);
@@ -56,7 +63,7 @@ public sealed interface TokenMessage extends Message {
      * @param toldBy the node that made the last grant; empty if there was none
      * @param balanceUnits the most that the bucket can hold now
      */
-    record Recollection(Optional<NodeId> toldBy, double balanceUnits) {}
+    record Recollection(Optional<NodeId> toldBy, @Signed double balanceUnits) {}
 
     /**
      * The traffic at one router.
@@ -67,7 +74,7 @@ public sealed interface TokenMessage extends Message {
      * @param isCrowded whether the router has found that the nodes have no room
      */
     record Usage(
-            double spentUnits,
+            @Signed double spentUnits,
             double demandPerSecond,
             double consumedPerSecond,
             boolean isCrowded) {}
@@ -88,5 +95,5 @@ public sealed interface TokenMessage extends Message {
      * @param share the fraction of the rate that the router keeps when no GAC node answers
      * @param balanceUnits the unspent units of the bucket, at GAC and at all routers
      */
-    record Grant(double units, boolean isScarce, double share, double balanceUnits) {}
+    record Grant(double units, boolean isScarce, double share, @Signed double balanceUnits) {}
 }

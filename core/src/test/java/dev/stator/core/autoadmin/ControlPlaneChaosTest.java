@@ -12,7 +12,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.IndexWorkTest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.NodeId;

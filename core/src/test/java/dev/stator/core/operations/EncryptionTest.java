@@ -15,7 +15,7 @@ import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.tables.TableChanges;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;

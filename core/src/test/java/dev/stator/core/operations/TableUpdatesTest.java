@@ -16,7 +16,7 @@ import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.tables.TableChanges;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.ProvisionedThroughput;

@@ -16,7 +16,7 @@ import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.api.WarmThroughputDescription;
 import dev.stator.core.operations.tables.TableDescriptions;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.core.wire.TableContents;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;

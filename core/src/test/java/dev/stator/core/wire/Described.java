@@ -115,7 +115,8 @@ final class Described {
 
     /** With the enclosing interface, such as {@code PartitionResponse.Got}. */
     private static String name(Class<?> type) {
-        Class<?> outer = type.getEnclosingClass();
+        // The golden messages have the name that it had as a nested type.
+        Class<?> outer = type == TableChange.class ? AdminMessage.class : type.getEnclosingClass();
         return (outer == null ? "" : name(outer) + ".") + type.getSimpleName();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.expression.Condition;
@@ -146,6 +147,25 @@ class MessageCodecTest {
         assertThatThrownBy(() -> MessageCodec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(MalformedEncodingException.class)
                 .hasMessage("1 bytes too many");
+    }
+
+    @Test
+    void valuesThatARecordRefusesAreMalformed() {
+        BinaryReader noKeys = new BinaryReader(new byte[] {0, 0});
+
+        assertThatThrownBy(() -> DerivedCodec.readIndexKeySchema(noKeys))
+                .isInstanceOf(MalformedEncodingException.class)
+                .hasMessageContaining("not the key of an index");
+    }
+
+    @Test
+    void aPartOfAChangeCannotBeAnyChange() {
+        byte indexAndMore = 9;
+        BinaryReader nested = new BinaryReader(new byte[] {indexAndMore, indexAndMore});
+
+        assertThatThrownBy(() -> DerivedCodec.readTableChange(nested))
+                .isInstanceOf(MalformedEncodingException.class)
+                .hasMessage("unknown tag of TableChange.IndexChange: 9");
     }
 
     @Test

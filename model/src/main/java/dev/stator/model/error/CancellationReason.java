@@ -1,5 +1,6 @@
 package dev.stator.model.error;
 
+import dev.stator.generator.Tag;
 import dev.stator.model.Item;
 import java.util.Optional;
 
@@ -21,16 +22,26 @@ public record CancellationReason(Code code, Optional<String> message, Optional<I
 
     /** The codes of the API. */
     public enum Code {
+        @Tag(0)
         NONE("None"),
+        @Tag(1)
         CONDITIONAL_CHECK_FAILED("ConditionalCheckFailed"),
+        @Tag(2)
         ITEM_COLLECTION_SIZE_LIMIT_EXCEEDED("ItemCollectionSizeLimitExceeded"),
+        @Tag(3)
         TRANSACTION_CONFLICT("TransactionConflict"),
+        @Tag(4)
         PROVISIONED_THROUGHPUT_EXCEEDED("ProvisionedThroughputExceeded"),
+        @Tag(5)
         THROTTLING_ERROR("ThrottlingError"),
+        @Tag(6)
         VALIDATION_ERROR("ValidationError"),
+        @Tag(7)
         DUPLICATE_ITEM("DuplicateItem"),
+        @Tag(8)
         ACCESS_DENIED("AccessDenied"),
         /** Of statements; the actions of other transactions are refused before. */
+        @Tag(9)
         RESOURCE_NOT_FOUND("ResourceNotFound");
 
         private final String word;

@@ -1,5 +1,7 @@
 package dev.stator.model.error;
 
+import dev.stator.generator.Tag;
+
 /**
  * Which limit stopped a request (API reference, ThrottlingReason).
  *
@@ -8,7 +10,9 @@ package dev.stator.model.error;
 public record ThrottlingReason(Target target, Access access, Limit limit, String resourceArn) {
     /** What was limited. */
     public enum Target {
+        @Tag(0)
         TABLE("Table"),
+        @Tag(1)
         INDEX("Index");
 
         private final String word;
@@ -20,7 +24,9 @@ public record ThrottlingReason(Target target, Access access, Limit limit, String
 
     /** Reads and writes are limited apart. */
     public enum Access {
+        @Tag(0)
         READ("Read"),
+        @Tag(1)
         WRITE("Write");
 
         private final String word;
@@ -32,9 +38,13 @@ public record ThrottlingReason(Target target, Access access, Limit limit, String
 
     /** The limit that was reached. */
     public enum Limit {
+        @Tag(0)
         PROVISIONED_THROUGHPUT("ProvisionedThroughputExceeded"),
+        @Tag(1)
         ACCOUNT("AccountLimitExceeded"),
+        @Tag(2)
         KEY_RANGE("KeyRangeThroughputExceeded"),
+        @Tag(3)
         MAX_ON_DEMAND("MaxOnDemandThroughputExceeded");
 
         private final String word;

@@ -1,5 +1,7 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Tag;
+
 /**
  * The setting of Contributor Insights for a table or a global index, while it is enabled.
  *
@@ -11,7 +13,9 @@ public record Insights(Mode mode, long sinceMillis) {
 
     /** Which keys are counted. The names are those of the API. */
     public enum Mode {
+        @Tag(0)
         THROTTLED_KEYS,
+        @Tag(1)
         ACCESSED_AND_THROTTLED_KEYS
     }
 }

@@ -1,5 +1,7 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Signed;
+
 /**
  * One epoch in the archive of another cluster, or one that this cluster has left. This cluster
  * reads it, and never changes it.
@@ -7,7 +9,7 @@ package dev.stator.model.table;
  * @param place a directory, or {@code s3://BUCKET/PREFIX}
  * @param cluster the identifier of the cluster that has written it
  */
-public record OldEpoch(String place, String cluster, long epoch) {
+public record OldEpoch(String place, String cluster, @Signed long epoch) {
     /** Stands between a bucket and its endpoint in a place that the cluster has recorded itself. */
     public static final String AT = " at ";
 

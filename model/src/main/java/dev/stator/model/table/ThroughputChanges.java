@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Signed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param leftAfterDecrease decreases that were at hand right after the last one
  */
 public record ThroughputChanges(
-        @Nullable Long lastIncreaseMillis,
-        @Nullable Long lastDecreaseMillis,
-        int decreasesThatDay,
-        int leftAfterDecrease) {
+        @Signed @Nullable Long lastIncreaseMillis,
+        @Signed @Nullable Long lastDecreaseMillis,
+        @Signed int decreasesThatDay,
+        @Signed int leftAfterDecrease) {
     public static final ThroughputChanges NONE = new ThroughputChanges(null, null, 0, 0);
 
     private static final int MAX_DECREASES_AT_HAND = 4;

@@ -1,7 +1,7 @@
 package dev.stator.core.autoadmin.records;
 
 import dev.stator.core.wire.Backup;
-import dev.stator.core.wire.BackupCodec;
+import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
@@ -190,7 +190,7 @@ public final class BackupRecords {
 
     private static Bytes bytesOf(Backup backup) {
         BinaryWriter out = new BinaryWriter();
-        BackupCodec.writeBackup(out, backup);
+        DerivedCodec.writeBackup(out, backup);
         return out.toBytes();
     }
 
@@ -209,7 +209,7 @@ public final class BackupRecords {
             throw new MalformedEncodingException("not a backup");
         }
         BinaryReader reader = new BinaryReader(bytes);
-        Backup backup = BackupCodec.readBackup(reader);
+        Backup backup = DerivedCodec.readBackup(reader);
         reader.expectEnd();
         return backup;
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.records;
 
+import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.Job;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
@@ -86,7 +87,7 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
     /** Returns the bytes that a job takes in the item. */
     public static Bytes encoded(Job job) {
         BinaryWriter out = new BinaryWriter();
-        Job.write(out, job);
+        DerivedCodec.writeJob(out, job);
         return out.toBytes();
     }
 
@@ -120,7 +121,7 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
                 throw new MalformedEncodingException("not a job");
             }
             BinaryReader reader = new BinaryReader(bytes);
-            jobs.add(Job.read(reader));
+            jobs.add(DerivedCodec.readJob(reader));
             reader.expectEnd();
         }
         SortedMap<Long, Integer> attempts = new TreeMap<>();

@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.records;
 
 import dev.stator.core.transfer.Transfer;
+import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.TransferCodec;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
@@ -154,7 +154,7 @@ public final class TransferRecords {
 
     private static Bytes bytesOf(Transfer transfer) {
         BinaryWriter out = new BinaryWriter();
-        TransferCodec.writeTransfer(out, transfer);
+        DerivedCodec.writeTransfer(out, transfer);
         return out.toBytes();
     }
 
@@ -173,7 +173,7 @@ public final class TransferRecords {
             throw new MalformedEncodingException("not a transfer");
         }
         BinaryReader reader = new BinaryReader(bytes);
-        Transfer transfer = TransferCodec.readTransfer(reader);
+        Transfer transfer = DerivedCodec.readTransfer(reader);
         reader.expectEnd();
         return transfer;
     }

@@ -18,10 +18,11 @@ import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.transfer.TransferSpec.Kind;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.TableContents;
-import dev.stator.core.wire.TransferCodec;
 import dev.stator.model.Utf8;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
@@ -100,7 +101,9 @@ public final class TransferOperations {
             throw Refusal.invalid(
                     "The prefix must have no part '.' or '..', no backslash and no control character");
         }
-        if (TransferCodec.sizeOf(spec) > SPEC_BYTES_MAX) {
+        BinaryWriter encoded = new BinaryWriter();
+        DerivedCodec.writeTransferSpec(encoded, spec);
+        if (encoded.size() > SPEC_BYTES_MAX) {
             throw Refusal.invalid(
                     (spec.kind() == Kind.EXPORT ? "FilterSpecification" : "HeaderList")
                             + " and the other parameters must have at most "

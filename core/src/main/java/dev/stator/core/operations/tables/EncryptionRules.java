@@ -5,7 +5,7 @@ import dev.stator.core.operations.api.SseType;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;

@@ -6,7 +6,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.tables.ResourceArns.Resource;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.SequencedMap;

@@ -1,7 +1,7 @@
 package dev.stator.core.operations.tables;
 
 import dev.stator.core.operations.context.Refusal;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;

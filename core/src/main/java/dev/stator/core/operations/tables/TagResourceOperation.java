@@ -3,7 +3,7 @@ package dev.stator.core.operations.tables;
 import dev.stator.core.operations.api.TagResourceRequest;
 import dev.stator.core.operations.api.TagResourceResponse;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.stator.core.operations.tables;
 
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableSettings;
 import org.jspecify.annotations.Nullable;

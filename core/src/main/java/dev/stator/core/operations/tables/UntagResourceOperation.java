@@ -3,7 +3,7 @@ package dev.stator.core.operations.tables;
 import dev.stator.core.operations.api.UntagResourceRequest;
 import dev.stator.core.operations.api.UntagResourceResponse;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import java.util.LinkedHashMap;
 

@@ -5,7 +5,7 @@ import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 
 /** Lets items of a table expire, or no more (API reference, UpdateTimeToLive). */
 public final class UpdateTimeToLiveOperation {

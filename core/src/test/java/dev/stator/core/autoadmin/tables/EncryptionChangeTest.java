@@ -12,7 +12,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;

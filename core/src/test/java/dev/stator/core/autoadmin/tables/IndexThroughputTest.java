@@ -13,7 +13,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.DescribeTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.IndexProjection;

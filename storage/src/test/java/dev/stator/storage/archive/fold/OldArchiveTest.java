@@ -11,9 +11,9 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.Backup;
-import dev.stator.core.wire.BackupCodec;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.Contents;
+import dev.stator.core.wire.DerivedCodec;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
@@ -433,7 +433,7 @@ class OldArchiveTest {
     private void recordCreating(long epoch, long micros) {
         TableDescriptor table = descriptorOfSongs(0);
         BinaryWriter out = new BinaryWriter();
-        BackupCodec.writeBackup(
+        DerivedCodec.writeBackup(
                 out,
                 new Backup(
                         Backup.idOf(1, 1),
