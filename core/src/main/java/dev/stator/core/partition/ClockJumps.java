@@ -243,8 +243,9 @@ public final class ClockJumps {
                 && lastMicros - last.endedMicros() < TOLD_MICROS) {
             // A node that was corrected before the others has led nothing since, and so has told
             // nobody.
+            long fromMicros = Math.max(last.beganMicros(), last.endedMicros() - MEMORY_MICROS);
             doubt =
-                    new Doubt(last.beganMicros(), last.endedMicros() - last.offMicros(), false)
+                    new Doubt(fromMicros, last.endedMicros() - last.offMicros(), false)
                             .and(
                                     landedMicros > last.beganMicros() - DEPOSED_MICROS
                                             ? corrected

@@ -220,6 +220,15 @@ class DatingTest {
     }
 
     @Test
+    void aDisputeOfDaysCostsAnHour() {
+        dispute = dispute.goesOn(-3 * SECOND, START - 50 * HOUR).endedAt(START);
+        leader.partition.stopLeading();
+        leader.lead();
+        assertThat(leader.partition.datingOfMark(START).doubt())
+                .isEqualTo(new Doubt(START - HOUR, START + 3 * SECOND, false));
+    }
+
+    @Test
     void aNodeThatWasCorrectedFirstTellsOfItOnceTheOthersHaveFollowed() {
         assertThat(doubtAfterADisputeOfTenMinutes(-3 * SECOND, -3 * SECOND))
                 .isEqualTo(new Doubt(START - 3 * SECOND, START + 615 * SECOND, false));
