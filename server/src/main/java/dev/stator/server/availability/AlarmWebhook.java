@@ -3,14 +3,12 @@ package dev.stator.server.availability;
 import dev.stator.core.alarms.Alarm;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
+import dev.stator.server.outbound.ClientConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +31,8 @@ final class AlarmWebhook {
     /** The receiver ends an alarm by itself this long after its last repetition. */
     private static final long VALID_MILLIS = TimeUnit.MINUTES.toMillis(4);
 
-    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int SUCCESS_CLASS = 2;
 
     private record Key(String name, String subject) {}
@@ -132,28 +131,13 @@ final class AlarmWebhook {
     }
 
     private void post(byte[] body) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-        try {
-            connection.setRequestMethod("POST");
-            connection.setInstanceFollowRedirects(false);
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
-            connection.setRequestProperty("Content-Type", "application/json");
-            if (url.getUserInfo() != null) {
-                byte[] secret = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
-                connection.setRequestProperty(
-                        "Authorization", "Basic " + Base64.getEncoder().encodeToString(secret));
-            }
-            connection.setDoOutput(true);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
-            int status = connection.getResponseCode();
+        try (ClientConnection connection =
+                new ClientConnection(
+                        url, ClientConnection.Route.EXTERNAL, TIMEOUT, ANSWER_BYTES_MAX)) {
+            int status = connection.post(Map.of("Content-Type", "application/json"), body).status();
             if (status / 100 != SUCCESS_CLASS) {
                 throw new IOException("it answers with status " + status);
             }
-        } finally {
-            connection.disconnect();
         }
     }
 

@@ -1,20 +1,25 @@
 package dev.stator.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.server.outbound.ClientConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +35,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * that node under load, and so records the profiles of its methods too (JEP 515).
  */
 final class TrainingCommand implements Callable<Integer> {
-    private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int ROUNDS = 20;
     private static final int ATTEMPTS_MAX = 100;
     private static final int PAUSE_MILLIS = 50;
@@ -188,24 +194,24 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     private static String send(InetSocketAddress http, Request request) throws IOException {
-        byte[] body = request.body().getBytes(StandardCharsets.UTF_8);
-        String head =
-                "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-                        + "Content-Type: application/x-amz-json-1.0\r\nX-Amz-Target: DynamoDB_20120810."
-                        + request.operation()
-                        + "\r\nX-Amz-Date: 20260101T000000Z\r\n"
-                        + "Authorization: AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/dynamodb/aws4_request,"
-                        + " SignedHeaders=host;x-amz-date;x-amz-target, Signature="
-                        + "0".repeat(64)
-                        + "\r\nContent-Length: "
-                        + body.length
-                        + "\r\n\r\n";
-        try (Socket socket = new Socket()) {
-            socket.connect(http, REQUEST_TIMEOUT_MILLIS);
-            socket.setSoTimeout(REQUEST_TIMEOUT_MILLIS);
-            socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
-            socket.getOutputStream().write(body);
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Map<String, String> headers =
+                Map.of(
+                        "Content-Type",
+                        "application/x-amz-json-1.0",
+                        "X-Amz-Target",
+                        "DynamoDB_20120810." + request.operation(),
+                        "X-Amz-Date",
+                        "20260101T000000Z",
+                        "Authorization",
+                        "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/dynamodb/aws4_request,"
+                                + " SignedHeaders=host;x-amz-date;x-amz-target, Signature="
+                                + "0".repeat(64));
+        URI url = URI.create("http://" + new Endpoint(http.getHostString(), http.getPort()));
+        try (ClientConnection connection =
+                new ClientConnection(
+                        url, ClientConnection.Route.OWN_NODE, TIMEOUT, ANSWER_BYTES_MAX)) {
+            return new String(
+                    connection.post(headers, request.body().getBytes(UTF_8)).body(), UTF_8);
         }
     }
 
