@@ -187,7 +187,7 @@ final class DumpedTable {
         }
         progress.note("sets " + step.setting());
         try {
-            client.call(step.operation(), encode(step.request()));
+            client.send(step.operation(), encode(step.request()));
             client.succeeded();
         } catch (RefusedException e) {
             // The retry of a call whose answer was lost is refused too.

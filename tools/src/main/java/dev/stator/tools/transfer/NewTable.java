@@ -80,7 +80,7 @@ final class NewTable {
             String name, byte[] request, PatientClient client, TransferProgress progress)
             throws RefusedException, TransferException, InterruptedException {
         try {
-            client.call("CreateTable", request);
+            client.send("CreateTable", request);
             progress.note("made the table " + name);
         } catch (RefusedException e) {
             // Another import may have made it meanwhile.

@@ -29,13 +29,21 @@ final class PatientClient implements AutoCloseable {
         patience = server.patience();
     }
 
+    /** As {@link #send}, for an operation whose answer is read. */
+    Json call(String operation, byte[] body)
+            throws RefusedException, TransferException, InterruptedException {
+        Response response = send(operation, body);
+        return Json.of(response.body())
+                .orElseThrow(() -> TransferException.ofAnswer(response.text()));
+    }
+
     /**
-     * Calls an operation until it is answered.
+     * Calls an operation until it is answered. Some answers, as that of TagResource, have no body.
      *
      * @throws RefusedException if the same request would be refused again
      * @throws TransferException if the server has done nothing for long
      */
-    Json call(String operation, byte[] body)
+    Response send(String operation, byte[] body)
             throws RefusedException, TransferException, InterruptedException {
         while (true) {
             String problem;
@@ -47,8 +55,7 @@ final class PatientClient implements AutoCloseable {
                     patience.answered();
                 }
                 if (response.isSuccess()) {
-                    return Json.of(response.body())
-                            .orElseThrow(() -> TransferException.ofAnswer(response.text()));
+                    return response;
                 }
                 String message = response.message() + credentials.remarkOn(response.errorType());
                 isThrottled = response.isThrottled();
