@@ -3,15 +3,15 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.PutItemRequest;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.error.ApiError;

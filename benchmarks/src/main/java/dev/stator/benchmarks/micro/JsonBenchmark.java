@@ -3,7 +3,7 @@ package dev.stator.benchmarks.micro;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.benchmarks.sample.SampleItem;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PutItemResponse;

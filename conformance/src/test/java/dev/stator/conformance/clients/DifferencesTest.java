@@ -2,6 +2,7 @@ package dev.stator.conformance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.operations.UnbuiltRequest;
 import dev.stator.core.operations.api.Operation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,10 @@ class DifferencesTest {
         Map<String, Difference> rows = table("Operations");
         assertThat(targets.keySet()).containsAll(rows.keySet());
         targets.forEach((name, target) -> {
-            boolean built = Operation.forTarget(target).map(Operation::isBuilt).orElse(false);
+            boolean built =
+                    Operation.forTarget(target)
+                            .filter(known -> !UnbuiltRequest.isUnbuilt(known))
+                            .isPresent();
             Difference row = rows.get(name);
             assertThat(row == null || row.state().equals(PARTIAL)).as(name).isEqualTo(built);
         });

@@ -1,5 +1,6 @@
 package dev.stator.core.admission;
 
+import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,22 +26,14 @@ public record RequestKind(@Nullable Operation operation, int sizeClass, int tabl
      */
     public static RequestKind of(@Nullable Operation operation, int bodyBytes, IntSupplier table) {
         int size = bodyBytes < 4 << 10 ? 0 : bodyBytes < 64 << 10 ? 1 : bodyBytes < 1 << 20 ? 2 : 3;
+        if (operation == null || operation.metering() == Metering.NONE) {
+            return OTHER;
+        }
         return switch (operation) {
             case QUERY, SCAN, BATCH_WRITE_ITEM, EXECUTE_STATEMENT ->
                     new RequestKind(
                             operation, size, Math.floorMod(table.getAsInt(), TABLE_CLASSES));
-            case PUT_ITEM,
-                    GET_ITEM,
-                    UPDATE_ITEM,
-                    DELETE_ITEM,
-                    BATCH_GET_ITEM,
-                    TRANSACT_GET_ITEMS,
-                    TRANSACT_WRITE_ITEMS,
-                    BATCH_EXECUTE_STATEMENT,
-                    EXECUTE_TRANSACTION,
-                    GET_RECORDS ->
-                    new RequestKind(operation, size, 0);
-            case null, default -> OTHER;
+            default -> new RequestKind(operation, size, 0);
         };
     }
 

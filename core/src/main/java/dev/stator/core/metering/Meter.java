@@ -1,5 +1,6 @@
 package dev.stator.core.metering;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.IndexUnits;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
@@ -199,7 +200,7 @@ public final class Meter {
     }
 
     /** Returns the counts to which a request that ends is to be added. */
-    public RequestCounts requests(TableDescriptor table, TableOperation operation) {
+    public RequestCounts requests(TableDescriptor table, Operation operation) {
         return line(table, table.id()).reading.requestsOf(operation);
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.core.metering;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.Consumption.HotKey;
 import dev.stator.core.wire.Consumption.KeyText;
@@ -18,7 +19,7 @@ import java.util.Optional;
 public final class Reading {
     private final Resource resource;
     private final UnitCounts units = new UnitCounts();
-    private final Map<TableOperation, RequestCounts> requests = new EnumMap<>(TableOperation.class);
+    private final Map<Operation, RequestCounts> requests = new EnumMap<>(Operation.class);
     private final Map<Measure, KeySketch<KeyText>> keys = new EnumMap<>(Measure.class);
     private Optional<Insights.Mode> insights = Optional.empty();
     private long failedConditions;
@@ -75,11 +76,11 @@ public final class Reading {
         return units;
     }
 
-    public Map<TableOperation, RequestCounts> requests() {
+    public Map<Operation, RequestCounts> requests() {
         return Collections.unmodifiableMap(requests);
     }
 
-    RequestCounts requestsOf(TableOperation operation) {
+    RequestCounts requestsOf(Operation operation) {
         return requests.computeIfAbsent(operation, _ -> new RequestCounts());
     }
 

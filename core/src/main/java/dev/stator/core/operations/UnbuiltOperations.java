@@ -1,11 +1,12 @@
 package dev.stator.core.operations;
 
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -34,15 +35,23 @@ final class UnbuiltOperations {
     private void start() {
         String resource = request.resource().orElse("");
         switch (request.operation()) {
-            case LIST_GLOBAL_TABLES -> answer(Optional.empty());
+            case LIST_GLOBAL_TABLES -> {
+                context.bind(IamResource.Wildcard.ALL);
+                answer(Optional.empty());
+            }
             case DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
                     DESCRIBE_GLOBAL_TABLE_SETTINGS,
-                    UPDATE_GLOBAL_TABLE_SETTINGS ->
-                    fail(
-                            new ApiError.GlobalTableNotFound(
-                                    "Global table with name: '" + resource + "' does not exist."));
-            case CREATE_GLOBAL_TABLE -> throw oldGlobalTables();
+                    UPDATE_GLOBAL_TABLE_SETTINGS -> {
+                context.bind(new IamResource.GlobalTable(resource));
+                fail(
+                        new ApiError.GlobalTableNotFound(
+                                "Global table with name: '" + resource + "' does not exist."));
+            }
+            case CREATE_GLOBAL_TABLE -> {
+                context.bind(new IamResource.GlobalTable(resource));
+                throw oldGlobalTables();
+            }
             case DESCRIBE_KINESIS_STREAMING_DESTINATION ->
                     ofTable(table -> answer(Optional.of(table.name())));
             case ENABLE_KINESIS_STREAMING_DESTINATION -> ofTable(this::refuse);
@@ -53,8 +62,10 @@ final class UnbuiltOperations {
             case START_BULK_PUT_ITEMS,
                     DESCRIBE_BULK_OPERATION,
                     LIST_BULK_OPERATIONS,
-                    CANCEL_BULK_OPERATION ->
-                    fail(unsupported());
+                    CANCEL_BULK_OPERATION -> {
+                context.bind(IamResource.Wildcard.ALL);
+                fail(unsupported());
+            }
             case SEARCH_VECTORS ->
                     ofTable(table ->
                             fail(
@@ -90,16 +101,18 @@ final class UnbuiltOperations {
 
     /** Goes on where there is the table that the request names. */
     private void ofTable(Consumer<TableDescriptor> then) {
-        ofTable(request.tableName().orElse(""), then);
-    }
-
-    private void ofTable(String given, Consumer<TableDescriptor> then) {
-        String name = ControlPlane.tableName(context, given);
-        ControlPlane.call(context, new AdminRequest.DescribeTable(context.accountId(), name), then);
+        TableReference table = TableReference.parse(request.tableName().orElse(""));
+        context.bind(
+                request.operation() == Operation.SEARCH_VECTORS
+                        ? table.orIndex(request.indexName())
+                        : table);
+        table.checkControl(context);
+        ControlPlane.call(
+                context, new AdminRequest.DescribeTable(context.accountId(), table.name()), then);
     }
 
     private ApiError notGlobal() {
-        String name = ControlPlane.tableName(context, request.tableName().orElse(""));
+        String name = ControlPlane.bindTable(context, request.tableName().orElse(""));
         return new ApiError.ResourceNotFound(
                 "Global table with name: '" + name + "' does not exist.");
     }

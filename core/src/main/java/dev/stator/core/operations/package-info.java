@@ -1,6 +1,6 @@
 /**
- * The semantics of the API: one file for each operation, in the package of its subject. {@link
- * dev.stator.core.operations.Operations} starts them.
+ * The semantics of the API. Each operation has an {@link dev.stator.core.operations.ApiRequest} in
+ * the package of its subject, and a row in {@link dev.stator.core.operations.api.Operation}.
  */
 @NullMarked
 package dev.stator.core.operations;

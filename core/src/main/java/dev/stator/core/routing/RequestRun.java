@@ -1,9 +1,12 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.metering.PageCharge;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.BindingContext;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
@@ -31,10 +34,8 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * table did not tell. So the request starts again from the beginning, once, and only if it wrote
  * nothing: the answer that the table is gone is held back until no other question is open.
  */
-final class RequestRun implements OperationContext {
+final class RequestRun extends BindingContext {
     /** A request as it arrived, the number-th of its router. */
     record Arrival(
             long number,
@@ -63,6 +64,7 @@ final class RequestRun implements OperationContext {
     private final Router router;
     private final RouterCore core;
     private final Arrival arrival;
+    private final Operation operation;
     private final boolean again;
     private final RequestTolls tolls;
 
@@ -75,11 +77,6 @@ final class RequestRun implements OperationContext {
     /** Not null while an operation makes the calls of a batch. */
     private @Nullable WriteBatches batches;
 
-    /** The first table that was found for the request; most requests have no other one. */
-    private @Nullable TableDescriptor firstTable;
-
-    private List<TableDescriptor> moreTables = List.of();
-
     /** A table was used of which no MemDS node could say whether it is still there. */
     private boolean restsOnDoubt;
 
@@ -89,17 +86,28 @@ final class RequestRun implements OperationContext {
         this.router = router;
         this.core = core;
         this.arrival = arrival;
+        this.operation = arrival.request().operation();
         this.again = again;
         this.tolls =
                 new RequestTolls(
-                        core,
-                        arrival.request(),
-                        arrival.caller().region(),
-                        arrival.times().wallMillis());
+                        core, operation, arrival.caller().region(), arrival.times().wallMillis());
     }
 
     Arrival arrival() {
         return arrival;
+    }
+
+    /** An operator's call is about the whole cluster, so it binds nothing itself. */
+    void start() {
+        if (operation.isForOperators()) {
+            bind(IamResource.Wildcard.ALL);
+        }
+        arrival.request().start(this);
+    }
+
+    @Override
+    protected void authorize(IamAction action, IamResource resource) {
+        router.authorizer().authorize(arrival.caller(), operation, action, resource);
     }
 
     @Override
@@ -118,8 +126,8 @@ final class RequestRun implements OperationContext {
     }
 
     @Override
-    public String operationName() {
-        return arrival.request().operationName();
+    public Operation operation() {
+        return operation;
     }
 
     @Override
@@ -139,11 +147,12 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
+        checkLookup(tableName);
         Answer<Optional<TableDescriptor>> answer =
                 new Answer<>(found -> {
                     if (found.isPresent()) {
                         restsOnDoubt |= !core.directory().isSureOf(found.get());
-                        noteTable(found.get());
+                        noteFound(found.get());
                         arrival.requester().uses(tableName);
                     }
                     then.accept(found);
@@ -159,18 +168,10 @@ final class RequestRun implements OperationContext {
         }
     }
 
-    private void noteTable(TableDescriptor table) {
-        if (firstTable == null) {
-            firstTable = table;
-        } else if (!firstTable.id().equals(table.id())
-                && moreTables.stream().noneMatch(known -> known.id().equals(table.id()))) {
-            moreTables = Stream.concat(moreTables.stream(), Stream.of(table)).toList();
-        }
-    }
-
     @Override
     public void findPartition(
             TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then) {
+        checkLookup(table.name());
         Answer<Optional<PartitionDescriptor>> answer = new Answer<>(then);
         GroupSearch search = new GroupSearch(answer);
         if (ask(search, answer)) {
@@ -189,6 +190,7 @@ final class RequestRun implements OperationContext {
             PlacementKey key,
             PartitionRequest<R> asked,
             Consumer<Outcome<R>> then) {
+        checkItemCall(table);
         PartitionRequest<R> request = tolls.chargeable(table, asked);
         Answer<Outcome<R>> answer = new Answer<>(then);
         RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
@@ -237,6 +239,7 @@ final class RequestRun implements OperationContext {
             PartitionRequest.Range request,
             PageCharge before,
             Consumer<RangeOutcome> then) {
+        checkRangeCall(table);
         Answer<RangeOutcome> answer = new Answer<>(then);
         RequestTolls.Call toll = tolls.new Call(table, read, request, before);
         if (request.range().isEmpty()) {
@@ -275,6 +278,7 @@ final class RequestRun implements OperationContext {
             PartitionRequest.ReadChanges request,
             boolean exact,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
+        checkStreamCall();
         Answer<Outcome<PartitionResponse.ToReadChanges>> answer = new Answer<>(then);
         StreamShardRead.Receiver receiver =
                 new StreamShardRead.Receiver() {
@@ -304,6 +308,7 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
+        transaction.writes().forEach(write -> checkItemCall(write.table()));
         Answer<WriteOutcome> answer = new Answer<>(then);
         TransactionWait<WriteOutcome> wait =
                 new TransactionWait<>(
@@ -322,6 +327,7 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
+        transaction.reads().forEach(read -> checkItemCall(read.table()));
         Answer<ReadOutcome> answer = new Answer<>(then);
         TransactionWait<ReadOutcome> wait =
                 new TransactionWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
@@ -337,6 +343,7 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
+        checkAdminCall(request);
         Answer<AdminResponse> answer = new Answer<>(then);
         ControlPlaneCall call = new ControlPlaneCall(core, request, answer);
         if (ask(call, answer)) {
@@ -346,6 +353,7 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
+        checkAdminCall(request);
         Answer<List<NodeAnswer>> answer = new Answer<>(then);
         NodePoll poll = new NodePoll(core, router.place().askedFor(request), answer);
         if (ask(poll, answer)) {
@@ -362,9 +370,8 @@ final class RequestRun implements OperationContext {
     public void answer(ApiResponse response) {
         if (end()) {
             long nanos = core.nowNanos() - arrival.times().arrivedNanos();
-            for (int i = 0; i < tableCount(); i++) {
-                RequestMetering.answered(
-                        core.meter(), table(i), arrival.request(), response, nanos);
+            for (int i = 0; i < foundCount(); i++) {
+                RequestMetering.answered(core.meter(), found(i), operation, response, nanos);
             }
             arrival.requester().answer(response);
         }
@@ -373,19 +380,11 @@ final class RequestRun implements OperationContext {
     @Override
     public void fail(ApiError error) {
         if (end()) {
-            for (int i = 0; i < tableCount(); i++) {
-                RequestMetering.failed(core.meter(), table(i), arrival.request(), error);
+            for (int i = 0; i < foundCount(); i++) {
+                RequestMetering.failed(core.meter(), found(i), operation, error);
             }
             arrival.requester().fail(error);
         }
-    }
-
-    private int tableCount() {
-        return firstTable == null ? 0 : 1 + moreTables.size();
-    }
-
-    private TableDescriptor table(int number) {
-        return number == 0 ? Objects.requireNonNull(firstTable) : moreTables.get(number - 1);
     }
 
     private boolean end() {

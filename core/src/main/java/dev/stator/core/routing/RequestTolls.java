@@ -4,10 +4,8 @@ import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.metering.Charge;
 import dev.stator.core.metering.Meter;
 import dev.stator.core.metering.PageCharge;
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
-import dev.stator.core.operations.api.BatchGetItemRequest;
-import dev.stator.core.operations.api.BatchWriteItemRequest;
+import dev.stator.core.operations.api.Metering;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
@@ -36,14 +34,11 @@ final class RequestTolls {
     private final boolean isBatch;
     private boolean isAdmitted;
 
-    RequestTolls(RouterCore core, ApiRequest request, String region, long wallMillis) {
+    RequestTolls(RouterCore core, Operation operation, String region, long wallMillis) {
         this.core = core;
         this.region = region;
         this.wallMillis = wallMillis;
-        this.isBatch =
-                request instanceof BatchGetItemRequest
-                        || request instanceof BatchWriteItemRequest
-                        || request instanceof BatchExecuteStatementRequest;
+        this.isBatch = operation.metering() == Metering.BATCH;
     }
 
     /**

@@ -2,9 +2,8 @@ package dev.stator.core.routing;
 
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.transactions.Transactions;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -91,7 +89,7 @@ public final class Router {
 
     private RouterPlace place;
     private final RouterLimits limits;
-    private final BiConsumer<ApiRequest, OperationContext> operations;
+    private final Authorizer authorizer;
     private final Consumer<Envelope> sender;
     private final RouterCore core;
     private final RoutedTransactions transactionCalls;
@@ -105,18 +103,16 @@ public final class Router {
     /**
      * @param seed of the jitter of waits and of call identifiers; another one in each run of the
      *     process
-     * @param operations starts an operation; what is wrong with the request from the first it
-     *     throws as an ApiException
      */
     public Router(
             RouterPlace place,
             RouterLimits limits,
             long seed,
-            BiConsumer<ApiRequest, OperationContext> operations,
+            Authorizer authorizer,
             Consumer<Envelope> sender) {
         this.place = place;
         this.limits = limits;
-        this.operations = operations;
+        this.authorizer = authorizer;
         this.sender = sender;
         this.core = new RouterCore(place, limits, seed);
         this.transactionCalls = new RoutedTransactions(core, limits.deadlineMillis());
@@ -212,7 +208,7 @@ public final class Router {
     private void start(RequestRun.Arrival arrival, boolean again) {
         RequestRun run = new RequestRun(this, core, arrival, again);
         runs.put(arrival.number(), run);
-        run.step(() -> operations.accept(arrival.request(), run));
+        run.step(run::start);
     }
 
     /** A message for this router arrived. */
@@ -328,6 +324,10 @@ public final class Router {
     /** What its transactions are about. */
     public Transactions.Activity transactionActivity() {
         return transactions.activity();
+    }
+
+    Authorizer authorizer() {
+        return authorizer;
     }
 
     RouterPlace place() {

@@ -3,12 +3,12 @@ package dev.stator.core.operations;
 import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.KeysAndAttributes;
 import dev.stator.core.operations.api.ReadProjection;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.items.BatchGetItemRequest;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeySchema;

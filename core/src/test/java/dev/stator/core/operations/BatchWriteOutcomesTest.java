@@ -7,12 +7,12 @@ import static dev.stator.core.operations.TestItems.item;
 import static dev.stator.core.operations.TestItems.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.WriteRequest;
+import dev.stator.core.operations.items.BatchWriteItemRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import java.util.List;

@@ -3,8 +3,6 @@ package dev.stator.core.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.SseDescription;
 import dev.stator.core.operations.api.SseDescription.Status;
 import dev.stator.core.operations.api.SseSpecification;
@@ -12,9 +10,10 @@ import dev.stator.core.operations.api.SseType;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.operations.tables.TableChanges;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
@@ -59,7 +58,9 @@ class EncryptionTest {
 
     private Optional<SseDescription> described() {
         TableDescription table =
-                cluster.run(new DescribeTableRequest(Requests.HASH), DescribeTableResponse.class)
+                cluster.run(
+                                new DescribeTableRequest(Requests.HASH),
+                                DescribeTableRequest.Response.class)
                         .table();
         return table.sseDescription();
     }

@@ -3,8 +3,11 @@ package dev.stator.core.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metering.PageCharge;
-import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.BindingContext;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
@@ -180,8 +183,8 @@ final class FakeCluster {
     }
 
     Ending end(ApiRequest request) {
-        Running running = new Running(request.operationName());
-        running.step(() -> Operations.start(request, running));
+        Running running = new Running(request.operation());
+        running.step(() -> request.start(running));
         while (running.ending == null) {
             if (running.questions.isEmpty()) {
                 throw new AssertionError("neither ended nor waiting: " + request);
@@ -244,14 +247,17 @@ final class FakeCluster {
         tables.put(tableName, new Table(table.descriptor, ranges));
     }
 
-    private final class Running implements OperationContext {
-        final String operationName;
+    private final class Running extends BindingContext {
+        final Operation operation;
         final Deque<Runnable> questions = new ArrayDeque<>();
         @Nullable Ending ending;
 
-        Running(String operationName) {
-            this.operationName = operationName;
+        Running(Operation operation) {
+            this.operation = operation;
         }
+
+        @Override
+        protected void authorize(IamAction action, IamResource resource) {}
 
         void step(Runnable step) {
             try {
@@ -285,8 +291,8 @@ final class FakeCluster {
         }
 
         @Override
-        public String operationName() {
-            return operationName;
+        public Operation operation() {
+            return operation;
         }
 
         @Override
@@ -306,6 +312,7 @@ final class FakeCluster {
 
         @Override
         public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
+            checkLookup(tableName);
             questions.add(() -> {
                 Table table = tables.get(tableName);
                 then.accept(Optional.ofNullable(table).map(found -> found.descriptor.outline()));
@@ -317,6 +324,7 @@ final class FakeCluster {
                 TableDescriptor table,
                 GroupId group,
                 Consumer<Optional<PartitionDescriptor>> then) {
+            checkLookup(table.name());
             Optional<PartitionDescriptor> found =
                     partitionsOf(table).filter(each -> each.groupId() == group.value()).findFirst();
             questions.add(() -> then.accept(found));
@@ -340,6 +348,7 @@ final class FakeCluster {
                 PlacementKey key,
                 PartitionRequest<R> request,
                 Consumer<Outcome<R>> then) {
+            checkItemCall(table);
             begin();
             questions.add(() -> {
                 callsUnderWay--;
@@ -349,12 +358,14 @@ final class FakeCluster {
 
         @Override
         public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
+            transaction.writes().forEach(write -> checkItemCall(write.table()));
             questions.add(
                     () -> then.accept(transactions.write(transaction, FakeCluster.this::call)));
         }
 
         @Override
         public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
+            transaction.reads().forEach(read -> checkItemCall(read.table()));
             questions.add(
                     () -> then.accept(transactions.read(transaction, FakeCluster.this::call)));
         }
@@ -366,6 +377,7 @@ final class FakeCluster {
                 PartitionRequest.Range request,
                 PageCharge before,
                 Consumer<RangeOutcome> then) {
+            checkRangeCall(table);
             if (request.range().isEmpty()) {
                 var page = new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
                 questions.add(() -> then.accept(new RangeOutcome.Served(page, Optional.empty())));
@@ -384,6 +396,7 @@ final class FakeCluster {
                 PartitionRequest.ReadChanges request,
                 boolean exact,
                 Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
+            checkStreamCall();
             questions.add(() ->
                     then.accept(new Outcome.Served<>(streams.read(partition, request, exact))));
         }
@@ -396,6 +409,7 @@ final class FakeCluster {
 
         @Override
         public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
+            checkAdminCall(request);
             questions.add(() -> then.accept(administer(request)));
         }
 

@@ -24,7 +24,6 @@ import static dev.stator.core.operations.TestItems.ss;
 import static dev.stator.core.operations.TestItems.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.AttributeAction;
 import dev.stator.core.operations.api.AttributeValueUpdate;
 import dev.stator.core.operations.api.Choice;
@@ -33,9 +32,9 @@ import dev.stator.core.operations.api.ItemUpdate;
 import dev.stator.core.operations.api.ReadProjection;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
-import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.expression.legacy.ConditionalOperator;

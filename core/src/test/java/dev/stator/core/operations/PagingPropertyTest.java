@@ -6,7 +6,6 @@ import static dev.stator.core.operations.TestItems.item;
 import static dev.stator.core.operations.TestItems.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ScanResponse;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
-import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.ExecuteTransactionRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.List;

@@ -5,9 +5,9 @@ import static dev.stator.core.operations.Requests.read;
 import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RangeRead;
+import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.model.Item;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,12 +8,11 @@ import static dev.stator.core.operations.Requests.scan;
 import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ReadFilter;
 import dev.stator.core.operations.api.ReadProjection;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.Select;
+import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.util.ArrayList;

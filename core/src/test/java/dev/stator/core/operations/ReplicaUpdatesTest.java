@@ -6,7 +6,7 @@ import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import java.util.List;

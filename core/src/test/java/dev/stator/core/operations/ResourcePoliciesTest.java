@@ -2,14 +2,10 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.DeleteResourcePolicyRequest;
-import dev.stator.core.operations.api.DeleteResourcePolicyResponse;
-import dev.stator.core.operations.api.GetResourcePolicyRequest;
-import dev.stator.core.operations.api.GetResourcePolicyResponse;
 import dev.stator.core.operations.api.PolicyDocument;
-import dev.stator.core.operations.api.PutResourcePolicyRequest;
-import dev.stator.core.operations.api.PutResourcePolicyResponse;
+import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
+import dev.stator.core.operations.tables.GetResourcePolicyRequest;
+import dev.stator.core.operations.tables.PutResourcePolicyRequest;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,13 +28,16 @@ class ResourcePoliciesTest {
                 new ApiError.PolicyNotFound(
                         "Resource-based policy not found for the provided ResourceArn: " + ARN);
         assertThat(cluster.refuse(get)).isEqualTo(none);
-        assertThat(cluster.run(put(ARN, POLICY), PutResourcePolicyResponse.class).revisionId())
+        assertThat(
+                        cluster.run(put(ARN, POLICY), PutResourcePolicyRequest.Response.class)
+                                .revisionId())
                 .isEqualTo(FakeCluster.POLICY_REVISION);
-        assertThat(cluster.run(get, GetResourcePolicyResponse.class))
-                .isEqualTo(new GetResourcePolicyResponse("{}", FakeCluster.POLICY_REVISION));
+        assertThat(cluster.run(get, GetResourcePolicyRequest.Response.class))
+                .isEqualTo(
+                        new GetResourcePolicyRequest.Response("{}", FakeCluster.POLICY_REVISION));
         cluster.run(
                 new DeleteResourcePolicyRequest(ARN, Optional.empty()),
-                DeleteResourcePolicyResponse.class);
+                DeleteResourcePolicyRequest.Response.class);
         assertThat(cluster.refuse(get)).isEqualTo(none);
     }
 

@@ -1,10 +1,10 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
-import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
+import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import dev.stator.model.AttributeValue;
 import java.util.ArrayList;
 import java.util.List;

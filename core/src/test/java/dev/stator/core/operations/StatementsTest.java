@@ -13,9 +13,9 @@ import static dev.stator.core.operations.TestItems.ss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.ConsumedCapacity;
-import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;

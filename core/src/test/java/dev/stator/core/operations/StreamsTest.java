@@ -3,16 +3,9 @@ package dev.stator.core.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.CreateTableResponse;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
-import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetRecordsResponse;
-import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
-import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
 import dev.stator.core.operations.api.StreamDescription;
@@ -23,9 +16,15 @@ import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.operations.streams.DescribeStreamRequest;
+import dev.stator.core.operations.streams.GetRecordsRequest;
+import dev.stator.core.operations.streams.GetShardIteratorRequest;
+import dev.stator.core.operations.streams.ListStreamsRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
@@ -330,7 +329,8 @@ class StreamsTest {
                 .isEqualTo(new GetRecordsResponse(List.of(), Optional.empty()));
 
         TableDescription table =
-                cluster.run(new DescribeTableRequest(TABLE), DescribeTableResponse.class).table();
+                cluster.run(new DescribeTableRequest(TABLE), DescribeTableRequest.Response.class)
+                        .table();
         String renewed = table.latestStreamArn().orElseThrow();
         assertThat(renewed).isNotEqualTo(old).endsWith(table.latestStreamLabel().orElseThrow());
         assertThat(records(renewed))

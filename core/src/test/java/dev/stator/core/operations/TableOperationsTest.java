@@ -9,20 +9,12 @@ import static dev.stator.core.operations.Requests.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.BillingModeSummary;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.CreateTableResponse;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DeleteTableResponse;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
 import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
-import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.ListTablesResponse;
-import dev.stator.core.operations.api.ListTagsOfResourceRequest;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.StreamSpecification;
@@ -33,6 +25,11 @@ import dev.stator.core.operations.api.Tag;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.api.WarmThroughputDescription;
+import dev.stator.core.operations.tables.CreateTableRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTagsOfResourceRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.IndexStatus;
@@ -596,7 +593,7 @@ class TableOperationsTest {
         cluster.run(onDemand().build(), CreateTableResponse.class);
 
         TableDescription table =
-                cluster.run(new DeleteTableRequest("abc"), DeleteTableResponse.class)
+                cluster.run(new DeleteTableRequest("abc"), DeleteTableRequest.Response.class)
                         .tableDescription();
 
         assertThat(table.tableStatus()).isEqualTo(TableStatus.DELETING);
@@ -619,18 +616,23 @@ class TableOperationsTest {
         }
 
         assertThat(list(Optional.empty(), 2))
-                .isEqualTo(new ListTablesResponse(List.of("aaa", "bbb"), Optional.of("bbb")));
+                .isEqualTo(
+                        new ListTablesRequest.Response(List.of("aaa", "bbb"), Optional.of("bbb")));
         assertThat(list(Optional.of("bbb"), 2))
-                .isEqualTo(new ListTablesResponse(List.of("ccc"), Optional.empty()));
+                .isEqualTo(new ListTablesRequest.Response(List.of("ccc"), Optional.empty()));
         assertThat(list(Optional.empty(), 3))
-                .isEqualTo(new ListTablesResponse(List.of("aaa", "bbb", "ccc"), Optional.empty()));
+                .isEqualTo(
+                        new ListTablesRequest.Response(
+                                List.of("aaa", "bbb", "ccc"), Optional.empty()));
     }
 
-    private ListTablesResponse list(Optional<String> startAfter, int limit) {
-        return cluster.run(new ListTablesRequest(startAfter, limit), ListTablesResponse.class);
+    private ListTablesRequest.Response list(Optional<String> startAfter, int limit) {
+        return cluster.run(
+                new ListTablesRequest(startAfter, limit), ListTablesRequest.Response.class);
     }
 
     private TableDescription describe(String name) {
-        return cluster.run(new DescribeTableRequest(name), DescribeTableResponse.class).table();
+        return cluster.run(new DescribeTableRequest(name), DescribeTableRequest.Response.class)
+                .table();
     }
 }

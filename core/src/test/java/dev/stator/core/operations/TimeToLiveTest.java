@@ -2,11 +2,9 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.DescribeTimeToLiveRequest;
-import dev.stator.core.operations.api.DescribeTimeToLiveResponse;
 import dev.stator.core.operations.api.TimeToLiveStatus;
-import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
-import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,27 +16,28 @@ class TimeToLiveTest {
         return new UpdateTimeToLiveRequest(Requests.HASH, enabled, attribute);
     }
 
-    private DescribeTimeToLiveResponse described() {
+    private DescribeTimeToLiveRequest.Response described() {
         return cluster.run(
-                new DescribeTimeToLiveRequest(Requests.HASH), DescribeTimeToLiveResponse.class);
+                new DescribeTimeToLiveRequest(Requests.HASH),
+                DescribeTimeToLiveRequest.Response.class);
     }
 
     @Test
     void aChangeIsInEffectWhenItIsAnswered() {
-        DescribeTimeToLiveResponse disabled =
-                new DescribeTimeToLiveResponse(TimeToLiveStatus.DISABLED, Optional.empty());
+        DescribeTimeToLiveRequest.Response disabled =
+                new DescribeTimeToLiveRequest.Response(TimeToLiveStatus.DISABLED, Optional.empty());
         assertThat(described()).isEqualTo(disabled);
 
-        assertThat(cluster.run(set(true, "expires"), UpdateTimeToLiveResponse.class))
-                .isEqualTo(new UpdateTimeToLiveResponse(true, "expires"));
+        assertThat(cluster.run(set(true, "expires"), UpdateTimeToLiveRequest.Response.class))
+                .isEqualTo(new UpdateTimeToLiveRequest.Response(true, "expires"));
         assertThat(described())
                 .isEqualTo(
-                        new DescribeTimeToLiveResponse(
+                        new DescribeTimeToLiveRequest.Response(
                                 TimeToLiveStatus.ENABLED, Optional.of("expires")));
 
-        cluster.run(set(false, "expires"), UpdateTimeToLiveResponse.class);
+        cluster.run(set(false, "expires"), UpdateTimeToLiveRequest.Response.class);
         assertThat(described()).isEqualTo(disabled);
-        cluster.run(set(true, "other"), UpdateTimeToLiveResponse.class);
+        cluster.run(set(true, "other"), UpdateTimeToLiveRequest.Response.class);
     }
 
     @Test

@@ -6,11 +6,11 @@ import static dev.stator.core.operations.Statements.text;
 import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.ExecuteTransactionResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.operations.statements.ExecuteTransactionRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import java.util.Arrays;

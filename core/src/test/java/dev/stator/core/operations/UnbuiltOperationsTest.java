@@ -3,7 +3,6 @@ package dev.stator.core.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.model.error.ApiError;
 import java.util.Arrays;
@@ -32,7 +31,7 @@ class UnbuiltOperationsTest {
     }
 
     static Stream<Operation> unbuilt() {
-        return Arrays.stream(Operation.values()).filter(operation -> !operation.isBuilt());
+        return Arrays.stream(Operation.values()).filter(UnbuiltRequest::isUnbuilt);
     }
 
     @ParameterizedTest

@@ -3,19 +3,18 @@ package dev.stator.core.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.BillingModeSummary;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.CreateTableResponse;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndexUpdate;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.api.WarmThroughputDescription;
+import dev.stator.core.operations.tables.CreateTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.operations.tables.TableDescriptions;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.core.wire.TableChange;
 import dev.stator.core.wire.TableContents;
 import dev.stator.model.error.ApiException;
@@ -69,7 +68,8 @@ class WarmThroughputTest {
     }
 
     private TableDescription describe() {
-        return cluster.run(new DescribeTableRequest("abc"), DescribeTableResponse.class).table();
+        return cluster.run(new DescribeTableRequest("abc"), DescribeTableRequest.Response.class)
+                .table();
     }
 
     @Test

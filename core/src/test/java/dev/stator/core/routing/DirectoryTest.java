@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.operations.api.DeleteTableRequest;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.operations.tables.DeleteTableOperation;
+import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.routing.LittleCluster.End;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -131,9 +130,7 @@ class DirectoryTest {
         assertThat(knowsRoute()).isTrue();
 
         switch (how) {
-            case "deleted here" ->
-                    cluster.start(context ->
-                            DeleteTableOperation.start(new DeleteTableRequest("orders"), context));
+            case "deleted here" -> cluster.start(new DeleteTableRequest("orders")::start);
             case "unused" -> {
                 find("other");
                 assertThat(knowsRoute()).isTrue();

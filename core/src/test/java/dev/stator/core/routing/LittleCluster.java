@@ -4,11 +4,13 @@ import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.DescribeLimitsRequest;
-import dev.stator.core.operations.api.DescribeLimitsResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.operations.tables.DescribeLimitsRequest;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -30,6 +32,7 @@ import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.TokenMessage;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
@@ -38,7 +41,6 @@ import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * scripts them. Messages arrive at once and in order, unless their node is cut off.
  */
 final class LittleCluster {
-    static final ApiResponse DONE = new DescribeLimitsResponse(1, 1, 1, 1);
-    private static final Caller CALLER = new Caller(SampleTables.ACCOUNT, "eu-west-1");
+    static final ApiResponse DONE = new DescribeLimitsRequest.Response(1, 1, 1, 1);
+    private static final Caller CALLER = new Caller(SampleTables.ACCOUNT, "key", "eu-west-1");
     static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final int TICK_MILLIS = 5;
 
@@ -144,8 +146,6 @@ final class LittleCluster {
     Replica replica = (node, call) -> new PartitionResponse.NotHere();
     Admin admin = (node, request) -> new AdminResponse.NotLeader(Optional.empty());
 
-    private final IdentityHashMap<ApiRequest, Consumer<OperationContext>> scripts =
-            new IdentityHashMap<>();
     private final Deque<Runnable> network = new ArrayDeque<>();
     private final Router router;
     private long nowMillis = -1_000;
@@ -189,7 +189,7 @@ final class LittleCluster {
                                 () -> featureLevel),
                         limits,
                         42,
-                        (request, context) -> scriptOf(request).accept(context),
+                        Authorizer.ALLOW_ALL,
                         this::send);
     }
 
@@ -209,14 +209,6 @@ final class LittleCluster {
 
     private void routerReceives(Envelope answer) {
         router.receive(answer, nowNanos());
-    }
-
-    private Consumer<OperationContext> scriptOf(ApiRequest request) {
-        Consumer<OperationContext> script = scripts.get(request);
-        if (script == null) {
-            throw new AssertionError("not a request of this test: " + request);
-        }
-        return script;
     }
 
     private void send(Envelope envelope) {
@@ -363,11 +355,34 @@ final class LittleCluster {
     /** Sends the requests that are started from now on. */
     Caller caller = CALLER;
 
+    /** What these requests bind before their operation begins. */
+    List<IamResource> bound =
+            List.of(
+                    TableReference.named("orders"),
+                    TableReference.named("other"),
+                    TableReference.named("stable"),
+                    TableReference.named("gone"),
+                    TableReference.named("missing"),
+                    IamResource.of(new StreamName("orders", "label")));
+
+    private record Script(List<IamResource> bound, Consumer<OperationContext> steps)
+            implements ApiRequest {
+        @Override
+        public Operation operation() {
+            return Operation.DESCRIBE_LIMITS;
+        }
+
+        @Override
+        public void start(OperationContext context) {
+            bound.forEach(context::bind);
+            steps.accept(context);
+        }
+    }
+
     /** Starts a request; nothing leaves the router yet. */
     Client startOnly(Consumer<OperationContext> operation) {
         Client client = new Client();
-        ApiRequest request = new DescribeLimitsRequest();
-        scripts.put(request, operation);
+        ApiRequest request = new Script(bound, operation);
         router.start(client, request, caller, nowNanos(), WALL_MILLIS);
         return client;
     }

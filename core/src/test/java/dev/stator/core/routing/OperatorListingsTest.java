@@ -2,13 +2,12 @@ package dev.stator.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.Operations;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.GroupsResponse;
-import dev.stator.core.operations.api.ListGroupsRequest;
-import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.NodesResponse;
+import dev.stator.core.operations.nodes.ListGroupsRequest;
+import dev.stator.core.operations.nodes.ListNodesRequest;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -65,7 +64,7 @@ class OperatorListingsTest {
                             "us-east-1"),
                     RouterLimits.DEFAULT,
                     1,
-                    Operations::start,
+                    Authorizer.ALLOW_ALL,
                     sent::add);
 
     /** What each node answers in turn; the last answer stays. A node without any hangs. */
@@ -156,7 +155,7 @@ class OperatorListingsTest {
                     }
                 },
                 request,
-                new Caller("1", "us-east-1"),
+                new Caller("1", "key", "us-east-1"),
                 nowNanos,
                 0);
         for (int ticks = 0; ticks < 1_000 && ends.isEmpty(); ticks++) {

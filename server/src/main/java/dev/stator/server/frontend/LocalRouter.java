@@ -1,6 +1,6 @@
 package dev.stator.server.frontend;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;

@@ -3,7 +3,7 @@ package dev.stator.server.frontend;
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
@@ -142,7 +142,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
         router.run(
                 call.request(),
-                new Caller(call.caller().accountId(), access.regionFor(call.caller().region())),
+                new Caller(
+                        call.caller().accountId(),
+                        call.caller().accessKeyId(),
+                        access.regionFor(call.caller().region())),
                 call);
     }
 
@@ -218,7 +221,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         loop.execute(() ->
                 probe.run(
                         new ListTablesRequest(Optional.empty(), 1),
-                        new Caller(CallerIdentity.ANY_ACCOUNT_ID, ClientAccess.DEFAULT_REGION),
+                        new Caller(
+                                CallerIdentity.ANY_ACCOUNT_ID,
+                                Caller.INTERNAL_KEY,
+                                ClientAccess.DEFAULT_REGION),
                         requester));
         try {
             return answered.get();
@@ -236,7 +242,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             new Seed(
                             seed,
                             new LocalRouter(
-                                    router, loop, new Caller(accountId, access.regionName())),
+                                    router,
+                                    loop,
+                                    new Caller(
+                                            accountId, Caller.INTERNAL_KEY, access.regionName())),
                             notes)
                     .load();
         } finally {

@@ -1,6 +1,6 @@
 package dev.stator.server.http;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Router;
 import dev.stator.model.error.ApiError;

@@ -1,9 +1,10 @@
 package dev.stator.server.http;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.DescribeEndpointsRequest;
-import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
+import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -43,7 +44,7 @@ final class ApiFrontDoor {
     private static final ApiRequest PROBE = new ListTablesRequest(Optional.empty(), 1);
 
     private static final CallerIdentity NOBODY =
-            new CallerIdentity(CallerIdentity.ANY_ACCOUNT_ID, "", "", false);
+            new CallerIdentity(CallerIdentity.ANY_ACCOUNT_ID, Caller.INTERNAL_KEY, "", false);
     private static final ApiError NO_OPERATOR =
             new ApiError.AccessDenied(
                     "The access key is not an operator's: its entry in the configuration needs"

@@ -2,18 +2,29 @@ package dev.stator.server.http;
 
 import dev.stator.core.availability.Subject;
 import dev.stator.core.metering.RequestOutcome;
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
-import dev.stator.core.operations.api.ExecuteStatementRequest;
-import dev.stator.core.operations.api.ExecuteTransactionRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.operations.api.TransactGetItem;
+import dev.stator.core.operations.api.TransactWriteItem;
+import dev.stator.core.operations.items.BatchGetItemRequest;
+import dev.stator.core.operations.items.BatchWriteItemRequest;
+import dev.stator.core.operations.items.DeleteItemRequest;
+import dev.stator.core.operations.items.GetItemRequest;
+import dev.stator.core.operations.items.PutItemRequest;
+import dev.stator.core.operations.items.UpdateItemRequest;
+import dev.stator.core.operations.queries.QueryRequest;
+import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
+import dev.stator.core.operations.statements.ExecuteStatementRequest;
+import dev.stator.core.operations.statements.ExecuteTransactionRequest;
+import dev.stator.core.operations.transactions.TransactGetItemsRequest;
+import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.server.availability.LoopCounts;
-import java.util.Arrays;
-import java.util.EnumSet;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -31,16 +42,6 @@ abstract class MeasuredRequest {
 
     private static final String SELECT = "SELECT";
     private static final String TABLE_IN_ARN = ":table/";
-
-    private static final Set<Operation> OF_ITEMS =
-            EnumSet.range(Operation.PUT_ITEM, Operation.EXECUTE_TRANSACTION);
-    private static final Set<Operation> READS =
-            EnumSet.copyOf(
-                    Arrays.stream(Operation.values())
-                            .filter(each ->
-                                    each.wireName()
-                                            .matches(".*Get.*|(Describe|List|Query|Scan|Search).*"))
-                            .toList());
 
     /** Null until the request is authenticated and parsed, and again once it is counted. */
     private @Nullable ApiRequest request;
@@ -82,7 +83,7 @@ abstract class MeasuredRequest {
 
     /** Whether the request, which is parsed, may change anything. */
     final boolean writes(Operation operation) {
-        return !READS.contains(operation) && !selects(request);
+        return !operation.isReadOnly() && !selects(request);
     }
 
     /** The router has looked this table up for the request. */
@@ -117,15 +118,16 @@ abstract class MeasuredRequest {
                 || isOfCanary()) {
             return;
         }
-        boolean reads = READS.contains(operation) || selects(read);
+        boolean reads = operation.isReadOnly() || selects(read);
         if (account.isEmpty() && claimedAccount != Sender.UNKNOWN) {
             account = String.format(Locale.ROOT, "%012d", claimedAccount);
         }
-        boolean isOfTables = OF_ITEMS.contains(operation) && !account.isEmpty();
+        boolean isOfTables = operation.metering().consumesCapacity() && !account.isEmpty();
         if (isOfTables && table == null && outcome == RequestOutcome.FAILED) {
             // It was refused before any look-up.
-            if (read != null && !read.tableNames().isEmpty()) {
-                read.tableNames().forEach(given -> uses(nameIn(given)));
+            Collection<String> named = tablesIn(read);
+            if (!named.isEmpty()) {
+                named.forEach(given -> uses(nameIn(given)));
             } else {
                 BodyExcerpt excerpt = excerpt();
                 excerpt.tables().forEach(this::uses);
@@ -144,6 +146,25 @@ abstract class MeasuredRequest {
         if (isOfTables && moreTables != null) {
             moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
         }
+    }
+
+    /** Returns no tables where they are known only from the text of the body. */
+    private static Collection<String> tablesIn(@Nullable ApiRequest read) {
+        return switch (read) {
+            case GetItemRequest get -> List.of(get.tableName());
+            case PutItemRequest put -> List.of(put.tableName());
+            case UpdateItemRequest update -> List.of(update.tableName());
+            case DeleteItemRequest delete -> List.of(delete.tableName());
+            case QueryRequest query -> List.of(query.tableName());
+            case ScanRequest scan -> List.of(scan.tableName());
+            case BatchGetItemRequest batch -> batch.requestItems().keySet();
+            case BatchWriteItemRequest batch -> batch.requestItems().keySet();
+            case TransactGetItemsRequest get ->
+                    get.transactItems().stream().map(TransactGetItem::tableName).toList();
+            case TransactWriteItemsRequest write ->
+                    write.transactItems().stream().map(TransactWriteItem::tableName).toList();
+            case null, default -> List.of();
+        };
     }
 
     private static String nameIn(String nameOrArn) {

@@ -1,9 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
-import dev.stator.core.operations.api.DescribeTimeToLiveResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
 import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
@@ -11,6 +9,8 @@ import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.LocalSecondaryIndexDescription;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.TimeToLiveStatus;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableSettings;
@@ -167,7 +167,7 @@ final class BackupsCodec {
         TableSettings.TimeToLive timeToLive = response.backup().table().settings().timeToLive();
         if (timeToLive != null && timeToLive.enabled()) {
             DescribeTimeToLiveCodec.write(
-                    new DescribeTimeToLiveResponse(
+                    new DescribeTimeToLiveRequest.Response(
                             TimeToLiveStatus.ENABLED, Optional.of(timeToLive.attributeName())),
                     out);
         }

@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** BatchExecuteStatement. */

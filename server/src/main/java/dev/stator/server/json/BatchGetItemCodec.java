@@ -1,11 +1,11 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.KeysAndAttributes;
 import dev.stator.core.operations.api.ReadProjection;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.items.BatchGetItemRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;

@@ -1,10 +1,10 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.WriteRequest;
+import dev.stator.core.operations.items.BatchWriteItemRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;

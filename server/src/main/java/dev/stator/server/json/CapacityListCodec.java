@@ -3,7 +3,7 @@ package dev.stator.server.json;
 import dev.stator.core.metering.MeterBook;
 import dev.stator.core.metering.Readings;
 import dev.stator.core.operations.api.CapacityResponse;
-import dev.stator.core.operations.api.DescribeCapacityRequest;
+import dev.stator.core.operations.nodes.DescribeCapacityRequest;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.Consumption.Measure;
 import dev.stator.model.error.ApiException;

@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.RestoreClusterResponse;
+import dev.stator.core.operations.backups.RestoreClusterRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;

@@ -1,13 +1,13 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.model.table.BillingMode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.DeleteItemResponse;
+import dev.stator.core.operations.items.DeleteItemRequest;
 import dev.stator.model.Item;
 import tools.jackson.core.JsonGenerator;
 

@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DeleteTableResponse;
+import dev.stator.core.operations.tables.DeleteTableRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** DeleteTable. */
@@ -12,7 +11,7 @@ final class DeleteTableCodec {
         return new DeleteTableRequest(TableNameReader.read(in));
     }
 
-    static void write(DeleteTableResponse response, JsonGenerator out) {
+    static void write(DeleteTableRequest.Response response, JsonGenerator out) {
         TableDescriptionWriter.write("TableDescription", response.tableDescription(), out);
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
+import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeContinuousBackups. */

@@ -1,8 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeEndpointsRequest;
-import dev.stator.core.operations.api.DescribeEndpointsResponse;
-import dev.stator.core.operations.api.DescribeEndpointsResponse.Endpoint;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest.Response.Endpoint;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeEndpoints. */
@@ -15,7 +14,7 @@ final class DescribeEndpointsCodec {
         return new DescribeEndpointsRequest("localhost");
     }
 
-    static void write(DescribeEndpointsResponse response, JsonGenerator out) {
+    static void write(DescribeEndpointsRequest.Response response, JsonGenerator out) {
         out.writeArrayPropertyStart("Endpoints");
         for (Endpoint endpoint : response.endpoints()) {
             out.writeStartObject();

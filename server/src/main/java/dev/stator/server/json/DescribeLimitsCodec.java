@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeLimitsRequest;
-import dev.stator.core.operations.api.DescribeLimitsResponse;
+import dev.stator.core.operations.tables.DescribeLimitsRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeLimits. */
@@ -13,7 +12,7 @@ final class DescribeLimitsCodec {
         return new DescribeLimitsRequest();
     }
 
-    static void write(DescribeLimitsResponse response, JsonGenerator out) {
+    static void write(DescribeLimitsRequest.Response response, JsonGenerator out) {
         out.writeNumberProperty(
                 "AccountMaxReadCapacityUnits", response.accountMaxReadCapacityUnits());
         out.writeNumberProperty(

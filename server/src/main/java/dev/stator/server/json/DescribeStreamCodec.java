@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeStreamResponse;
 import dev.stator.core.operations.api.StreamDescription;
+import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeTable. */
@@ -12,7 +11,7 @@ final class DescribeTableCodec {
         return new DescribeTableRequest(TableNameReader.read(in));
     }
 
-    static void write(DescribeTableResponse response, JsonGenerator out) {
+    static void write(DescribeTableRequest.Response response, JsonGenerator out) {
         TableDescriptionWriter.write("Table", response.table(), out);
     }
 }

@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeTimeToLiveRequest;
-import dev.stator.core.operations.api.DescribeTimeToLiveResponse;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
 import tools.jackson.core.JsonGenerator;
 
 /** DescribeTimeToLive. */
@@ -12,7 +11,7 @@ final class DescribeTimeToLiveCodec {
         return new DescribeTimeToLiveRequest(TableNameReader.read(in));
     }
 
-    static void write(DescribeTimeToLiveResponse response, JsonGenerator out) {
+    static void write(DescribeTimeToLiveRequest.Response response, JsonGenerator out) {
         out.writeObjectPropertyStart("TimeToLiveDescription");
         out.writeStringProperty("TimeToLiveStatus", response.timeToLiveStatus().name());
         StringsWriter.writeOptional("AttributeName", response.attributeName(), out);

@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import java.util.Optional;
 import java.util.OptionalInt;
 import tools.jackson.core.JsonGenerator;

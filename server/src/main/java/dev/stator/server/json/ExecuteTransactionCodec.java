@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.ExecuteTransactionResponse;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.ExecuteTransactionRequest;
 import dev.stator.model.Item;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;

@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.operations.backups.ExportTableToPointInTimeRequest;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.Transfer;

@@ -1,10 +1,10 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.GetItemRequest;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.ReadProjection;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.items.GetItemRequest;
 import dev.stator.model.Item;
 import java.util.List;
 import java.util.Objects;

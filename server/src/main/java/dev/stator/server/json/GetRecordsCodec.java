@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.streams.GetRecordsRequest;
 import dev.stator.model.error.ApiException;
 import tools.jackson.core.JsonGenerator;
 

@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
+import dev.stator.core.operations.streams.GetShardIteratorRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.GroupsResponse;
-import dev.stator.core.operations.api.ListEventsRequest;
-import dev.stator.core.operations.api.ListGroupsRequest;
-import dev.stator.core.operations.api.ListPartitionsRequest;
 import dev.stator.core.operations.api.PartitionsResponse;
+import dev.stator.core.operations.nodes.ListEventsRequest;
+import dev.stator.core.operations.nodes.ListGroupsRequest;
+import dev.stator.core.operations.nodes.ListPartitionsRequest;
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;

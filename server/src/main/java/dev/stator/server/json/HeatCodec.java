@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeHeatRequest;
 import dev.stator.core.operations.api.HeatResponse;
+import dev.stator.core.operations.nodes.DescribeHeatRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.model.error.ApiException;

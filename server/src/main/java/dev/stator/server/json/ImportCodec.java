@@ -1,13 +1,13 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
-import dev.stator.core.operations.api.ImportTableRequest;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.operations.backups.ImportTableRequest;
+import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;

@@ -1,10 +1,10 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ContributorInsightsResponse;
-import dev.stator.core.operations.api.DescribeContributorInsightsRequest;
-import dev.stator.core.operations.api.ListContributorInsightsRequest;
 import dev.stator.core.operations.api.ListContributorInsightsResponse;
-import dev.stator.core.operations.api.UpdateContributorInsightsRequest;
+import dev.stator.core.operations.tables.DescribeContributorInsightsRequest;
+import dev.stator.core.operations.tables.ListContributorInsightsRequest;
+import dev.stator.core.operations.tables.UpdateContributorInsightsRequest;
 import dev.stator.core.wire.InsightsSummary;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.Insights;

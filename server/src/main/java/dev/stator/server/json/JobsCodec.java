@@ -1,9 +1,9 @@
 package dev.stator.server.json;
 
 import dev.stator.core.jobs.FileProgress;
-import dev.stator.core.operations.api.CancelJobRequest;
 import dev.stator.core.operations.api.JobsResponse;
-import dev.stator.core.operations.api.ListJobsRequest;
+import dev.stator.core.operations.backups.CancelJobRequest;
+import dev.stator.core.operations.backups.ListJobsRequest;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiException;

@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListStreamsResponse;
+import dev.stator.core.operations.streams.ListStreamsRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 

@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
@@ -31,7 +30,7 @@ final class ListTablesCodec {
                 limit == null ? ListTablesRequest.DEFAULT_LIMIT : limit);
     }
 
-    static void write(ListTablesResponse response, JsonGenerator out) {
+    static void write(ListTablesRequest.Response response, JsonGenerator out) {
         StringsWriter.write("TableNames", response.tableNames(), out);
         StringsWriter.writeOptional(
                 "LastEvaluatedTableName", response.lastEvaluatedTableName(), out);

@@ -1,8 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ListTagsOfResourceRequest;
-import dev.stator.core.operations.api.ListTagsOfResourceResponse;
 import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.tables.ListTagsOfResourceRequest;
 import dev.stator.model.error.ApiException;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +40,7 @@ final class ListTagsOfResourceCodec {
         return resourceArn;
     }
 
-    static void write(ListTagsOfResourceResponse response, JsonGenerator out) {
+    static void write(ListTagsOfResourceRequest.Response response, JsonGenerator out) {
         out.writeArrayPropertyStart("Tags");
         for (Tag tag : response.tags()) {
             out.writeStartObject();

@@ -1,10 +1,10 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DrainNodeRequest;
-import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.NodesResponse;
-import dev.stator.core.operations.api.RemoveNodeRequest;
-import dev.stator.core.operations.api.ReplaceNodeRequest;
+import dev.stator.core.operations.nodes.DrainNodeRequest;
+import dev.stator.core.operations.nodes.ListNodesRequest;
+import dev.stator.core.operations.nodes.RemoveNodeRequest;
+import dev.stator.core.operations.nodes.ReplaceNodeRequest;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;

@@ -1,11 +1,11 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.UnbuiltRequest;
 import dev.stator.core.operations.api.AlarmsResponse;
-import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.AvailabilityResponse;
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.BatchGetItemResponse;
@@ -15,20 +15,13 @@ import dev.stator.core.operations.api.ContributorInsightsResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DeleteItemResponse;
-import dev.stator.core.operations.api.DeleteResourcePolicyResponse;
-import dev.stator.core.operations.api.DeleteTableResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
-import dev.stator.core.operations.api.DescribeEndpointsResponse;
-import dev.stator.core.operations.api.DescribeLimitsResponse;
 import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.DescribeTableResponse;
-import dev.stator.core.operations.api.DescribeTimeToLiveResponse;
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.ExecuteTransactionResponse;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.GetRecordsResponse;
-import dev.stator.core.operations.api.GetResourcePolicyResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.HeatResponse;
@@ -36,29 +29,37 @@ import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.ListContributorInsightsResponse;
 import dev.stator.core.operations.api.ListStreamsResponse;
-import dev.stator.core.operations.api.ListTablesResponse;
-import dev.stator.core.operations.api.ListTagsOfResourceResponse;
 import dev.stator.core.operations.api.ListTransfersResponse;
 import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.PutItemResponse;
-import dev.stator.core.operations.api.PutResourcePolicyResponse;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.api.ScrubsResponse;
-import dev.stator.core.operations.api.TagResourceResponse;
 import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;
 import dev.stator.core.operations.api.TransferResponse;
 import dev.stator.core.operations.api.UnbuiltResponse;
-import dev.stator.core.operations.api.UntagResourceResponse;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.core.operations.api.UpdateTableResponse;
-import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.DescribeLimitsRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
+import dev.stator.core.operations.tables.GetResourcePolicyRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTagsOfResourceRequest;
+import dev.stator.core.operations.tables.PutResourcePolicyRequest;
+import dev.stator.core.operations.tables.TagResourceRequest;
+import dev.stator.core.operations.tables.UntagResourceRequest;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.core.transfer.TransferSpec.Kind;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -128,7 +129,7 @@ final class OperationCodecs {
                 NodesCodec::write);
         addWriter(UnbuiltResponse.class, UnbuiltCodec::write);
         for (Operation operation : Operation.values()) {
-            if (!operation.isBuilt()) {
+            if (UnbuiltRequest.isUnbuilt(operation)) {
                 readers.put(operation, in -> UnbuiltCodec.read(operation, in));
             }
             Objects.requireNonNull(readers.get(operation), () -> operation + " has no codec");
@@ -199,17 +200,17 @@ final class OperationCodecs {
         add(
                 Operation.DESCRIBE_TABLE,
                 DescribeTableCodec::read,
-                DescribeTableResponse.class,
+                DescribeTableRequest.Response.class,
                 DescribeTableCodec::write);
         add(
                 Operation.LIST_TABLES,
                 ListTablesCodec::read,
-                ListTablesResponse.class,
+                ListTablesRequest.Response.class,
                 ListTablesCodec::write);
         add(
                 Operation.DELETE_TABLE,
                 DeleteTableCodec::read,
-                DeleteTableResponse.class,
+                DeleteTableRequest.Response.class,
                 DeleteTableCodec::write);
         add(
                 Operation.UPDATE_TABLE,
@@ -219,22 +220,22 @@ final class OperationCodecs {
         add(
                 Operation.DESCRIBE_LIMITS,
                 DescribeLimitsCodec::read,
-                DescribeLimitsResponse.class,
+                DescribeLimitsRequest.Response.class,
                 DescribeLimitsCodec::write);
         add(
                 Operation.DESCRIBE_ENDPOINTS,
                 DescribeEndpointsCodec::read,
-                DescribeEndpointsResponse.class,
+                DescribeEndpointsRequest.Response.class,
                 DescribeEndpointsCodec::write);
         add(
                 Operation.DESCRIBE_TIME_TO_LIVE,
                 DescribeTimeToLiveCodec::read,
-                DescribeTimeToLiveResponse.class,
+                DescribeTimeToLiveRequest.Response.class,
                 DescribeTimeToLiveCodec::write);
         add(
                 Operation.UPDATE_TIME_TO_LIVE,
                 UpdateTimeToLiveCodec::read,
-                UpdateTimeToLiveResponse.class,
+                UpdateTimeToLiveRequest.Response.class,
                 UpdateTimeToLiveCodec::write);
     }
 
@@ -322,28 +323,32 @@ final class OperationCodecs {
         add(
                 Operation.LIST_TAGS_OF_RESOURCE,
                 ListTagsOfResourceCodec::read,
-                ListTagsOfResourceResponse.class,
+                ListTagsOfResourceRequest.Response.class,
                 ListTagsOfResourceCodec::write);
-        add(Operation.TAG_RESOURCE, TagResourceCodec::read, TagResourceResponse.class, NO_BODY);
+        add(
+                Operation.TAG_RESOURCE,
+                TagResourceCodec::read,
+                TagResourceRequest.Response.class,
+                NO_BODY);
         add(
                 Operation.UNTAG_RESOURCE,
                 UntagResourceCodec::read,
-                UntagResourceResponse.class,
+                UntagResourceRequest.Response.class,
                 NO_BODY);
         add(
                 Operation.PUT_RESOURCE_POLICY,
                 ResourcePolicyCodec::readPut,
-                PutResourcePolicyResponse.class,
+                PutResourcePolicyRequest.Response.class,
                 ResourcePolicyCodec::write);
         add(
                 Operation.GET_RESOURCE_POLICY,
                 ResourcePolicyCodec::readGet,
-                GetResourcePolicyResponse.class,
+                GetResourcePolicyRequest.Response.class,
                 ResourcePolicyCodec::write);
         add(
                 Operation.DELETE_RESOURCE_POLICY,
                 ResourcePolicyCodec::readDelete,
-                DeleteResourcePolicyResponse.class,
+                DeleteResourcePolicyRequest.Response.class,
                 ResourcePolicyCodec::write);
     }
 

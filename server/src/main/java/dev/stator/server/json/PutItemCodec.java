@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.PutItemRequest;
 import dev.stator.core.operations.api.PutItemResponse;
+import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.model.Item;
 import tools.jackson.core.JsonGenerator;
 

@@ -2,8 +2,8 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.api.LegacyCondition;
 import dev.stator.core.operations.api.QueryKeyCondition;
-import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.QueryResponse;
+import dev.stator.core.operations.queries.QueryRequest;
 import java.util.Optional;
 import java.util.SequencedMap;
 import tools.jackson.core.JsonGenerator;

@@ -1,11 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DeleteResourcePolicyRequest;
-import dev.stator.core.operations.api.DeleteResourcePolicyResponse;
-import dev.stator.core.operations.api.GetResourcePolicyRequest;
-import dev.stator.core.operations.api.GetResourcePolicyResponse;
-import dev.stator.core.operations.api.PutResourcePolicyRequest;
-import dev.stator.core.operations.api.PutResourcePolicyResponse;
+import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
+import dev.stator.core.operations.tables.GetResourcePolicyRequest;
+import dev.stator.core.operations.tables.PutResourcePolicyRequest;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -70,16 +67,16 @@ final class ResourcePolicyCodec {
         return resourceArn == null ? "" : resourceArn;
     }
 
-    static void write(PutResourcePolicyResponse response, JsonGenerator out) {
+    static void write(PutResourcePolicyRequest.Response response, JsonGenerator out) {
         out.writeStringProperty("RevisionId", response.revisionId());
     }
 
-    static void write(GetResourcePolicyResponse response, JsonGenerator out) {
+    static void write(GetResourcePolicyRequest.Response response, JsonGenerator out) {
         out.writeStringProperty("Policy", response.policy());
         out.writeStringProperty("RevisionId", response.revisionId());
     }
 
-    static void write(DeleteResourcePolicyResponse response, JsonGenerator out) {
+    static void write(DeleteResourcePolicyRequest.Response response, JsonGenerator out) {
         StringsWriter.writeOptional("RevisionId", response.revisionId(), out);
     }
 }

@@ -1,15 +1,15 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.OnDemandThroughput;
-import dev.stator.core.operations.api.RestoreArchivedTableRequest;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.RestoreTableResponse;
-import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.RestoreArchivedTableRequest;
+import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;

@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.queries.ScanRequest;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;

@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ListGroupsRequest;
-import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.ScrubsResponse;
+import dev.stator.core.operations.nodes.ListGroupsRequest;
+import dev.stator.core.operations.nodes.ListScrubsRequest;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubPass;

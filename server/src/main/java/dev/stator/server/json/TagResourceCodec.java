@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.Tag;
-import dev.stator.core.operations.api.TagResourceRequest;
+import dev.stator.core.operations.tables.TagResourceRequest;
 import java.util.List;
 
 /** TagResource. Its response has no members. */

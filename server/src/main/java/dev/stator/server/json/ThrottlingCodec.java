@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.ThrottlingResponse;
+import dev.stator.core.operations.nodes.ConfigureThrottlingRequest;
 import dev.stator.core.wire.Quotas;
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingChange.Parameter;

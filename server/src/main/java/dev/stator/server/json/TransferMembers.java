@@ -1,6 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.DescribeTransferRequest;
+import dev.stator.core.operations.backups.DescribeTransferRequest;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferSpec;
 import java.util.Objects;

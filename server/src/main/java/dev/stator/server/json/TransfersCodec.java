@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ListTransfersRequest;
 import dev.stator.core.operations.api.ListTransfersResponse;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.operations.backups.ListTransfersRequest;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
 import java.util.Optional;

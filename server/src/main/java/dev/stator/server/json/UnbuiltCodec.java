@@ -1,7 +1,7 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.UnbuiltRequest;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.model.error.ApiException;
 import java.util.HashSet;

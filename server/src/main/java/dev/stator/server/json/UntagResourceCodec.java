@@ -1,6 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.UntagResourceRequest;
+import dev.stator.core.operations.tables.UntagResourceRequest;
 import java.util.List;
 
 /** UntagResource. Its response has no members. */

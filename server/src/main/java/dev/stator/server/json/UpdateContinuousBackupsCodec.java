@@ -1,6 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.backups.UpdateContinuousBackupsRequest;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.server.json.RequestReader.Position;

@@ -2,8 +2,8 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.api.AttributeValueUpdate;
 import dev.stator.core.operations.api.ItemUpdate;
-import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateItemResponse;
+import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.model.Item;
 import java.util.Optional;
 import java.util.SequencedMap;

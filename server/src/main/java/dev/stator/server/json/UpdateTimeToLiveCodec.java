@@ -1,7 +1,6 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
-import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,7 @@ final class UpdateTimeToLiveCodec {
                 Objects.requireNonNull(wanted.attributeName()));
     }
 
-    static void write(UpdateTimeToLiveResponse response, JsonGenerator out) {
+    static void write(UpdateTimeToLiveRequest.Response response, JsonGenerator out) {
         out.writeObjectPropertyStart("TimeToLiveSpecification");
         out.writeStringProperty("AttributeName", response.attributeName());
         out.writeBooleanProperty("Enabled", response.enabled());

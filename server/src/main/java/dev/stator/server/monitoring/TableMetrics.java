@@ -11,8 +11,8 @@ import dev.stator.core.metering.Readings;
 import dev.stator.core.metering.RequestCounts;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.metering.Resource;
-import dev.stator.core.metering.TableOperation;
 import dev.stator.core.metering.UnitCounts;
+import dev.stator.core.operations.api.Metering;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.ThrottlingMode;
@@ -169,7 +169,7 @@ final class TableMetrics {
                     if (counts.returnedItems() > 0) {
                         returnedItems.dataPoint(count((double) counts.returnedItems(), labels));
                     }
-                    if (operation == TableOperation.GET_RECORDS) {
+                    if (operation.metering() == Metering.RECORDS) {
                         returnedBytes.dataPoint(count((double) counts.returnedBytes(), table));
                     }
                 });

@@ -1,7 +1,7 @@
 package dev.stator.server.process;
 
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Router;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
@@ -35,7 +35,8 @@ record RoleHandler(
         BooleanSupplier isWithdrawn,
         AtomicBoolean hasHeardMemDs)
         implements ApiHandler {
-    private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
+    private static final ApiResponse READY =
+            new ListTablesRequest.Response(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
 

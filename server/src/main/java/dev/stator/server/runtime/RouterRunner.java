@@ -5,8 +5,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
-import dev.stator.core.operations.Operations;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterLimits;
@@ -98,7 +98,7 @@ public final class RouterRunner {
                         place,
                         RouterLimits.DEFAULT,
                         ThreadLocalRandom.current().nextLong(),
-                        Operations::start,
+                        Authorizer.ALLOW_ALL,
                         envelope -> {
                             if (isFlushLate
                                     && envelope.message() instanceof Message.PartitionCall call

@@ -1,6 +1,6 @@
 package dev.stator.server.seed;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 
 /** Runs operations of the API within the process, and waits for them. */

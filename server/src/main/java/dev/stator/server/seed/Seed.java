@@ -1,9 +1,8 @@
 package dev.stator.server.seed;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.TableDescription;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.files.ItemFolder;
 import dev.stator.model.error.ApiError;
@@ -117,7 +116,7 @@ public final class Seed {
     private Optional<TableDescription> describe(String table) throws InterruptedException {
         try {
             return calls.call(new DescribeTableRequest(table))
-                            instanceof DescribeTableResponse found
+                            instanceof DescribeTableRequest.Response found
                     ? Optional.of(found.table())
                     : Optional.empty();
         } catch (ApiException e) {

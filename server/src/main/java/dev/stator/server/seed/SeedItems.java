@@ -1,7 +1,6 @@
 package dev.stator.server.seed;
 
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
@@ -9,6 +8,7 @@ import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.WriteRequest;
+import dev.stator.core.operations.items.BatchWriteItemRequest;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;

@@ -2,9 +2,9 @@ package dev.stator.server.seed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.CreateTableRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.interchange.Shown;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.ApiJson;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.availability.Subject;
-import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.auth.SigV4Verifier;

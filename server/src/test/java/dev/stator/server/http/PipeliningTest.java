@@ -3,8 +3,7 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.server.http.RawClient.Response;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ class PipeliningTest {
 
     private static void answer(ApiCall call) {
         String name = ((ListTablesRequest) call.request()).exclusiveStartTableName().orElseThrow();
-        call.answer(new ListTablesResponse(List.of(name), Optional.empty()));
+        call.answer(new ListTablesRequest.Response(List.of(name), Optional.empty()));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.stator.server.http;
 
-import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.server.auth.SigV4Verifier;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +25,7 @@ final class Servers {
             call -> {
                 String name =
                         ((ListTablesRequest) call.request()).exclusiveStartTableName().orElse("");
-                call.answer(new ListTablesResponse(List.of(name), Optional.empty()));
+                call.answer(new ListTablesRequest.Response(List.of(name), Optional.empty()));
             };
 
     private Servers() {}

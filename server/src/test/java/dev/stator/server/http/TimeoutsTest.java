@@ -3,7 +3,7 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.server.http.HttpServerConfig.Timeouts;
 import dev.stator.server.http.RawClient.Response;
 import java.io.IOException;
@@ -77,16 +77,16 @@ class TimeoutsTest {
             ApiCall one = next();
             client.send(RawClient.listTables("two"));
             ApiCall two = next();
-            two.answer(new ListTablesResponse(List.of("two"), Optional.empty()));
+            two.answer(new ListTablesRequest.Response(List.of("two"), Optional.empty()));
             Response response = client.read();
             assertThat(response.status()).isEqualTo(500);
             assertThat(response.text()).contains("InternalServerError");
             assertThat(response.header("x-amzn-requestid")).isEqualTo(one.requestId());
             assertThat(client.read().text()).contains("two");
             // Too late: this answer must not be taken for that of the next request.
-            one.answer(new ListTablesResponse(List.of("one"), Optional.empty()));
+            one.answer(new ListTablesRequest.Response(List.of("one"), Optional.empty()));
             client.send(RawClient.listTables("three"));
-            next().answer(new ListTablesResponse(List.of("three"), Optional.empty()));
+            next().answer(new ListTablesRequest.Response(List.of("three"), Optional.empty()));
             assertThat(client.read().text()).contains("three");
         }
     }
@@ -94,8 +94,9 @@ class TimeoutsTest {
     @Test
     void aClientThatDoesNotReadIsCutOff() throws Exception {
         Timeouts timeouts = new Timeouts(LONG, LONG, LONG, SHORT, SHORT, LONG);
-        ListTablesResponse large =
-                new ListTablesResponse(Collections.nCopies(100_000, "name"), Optional.empty());
+        ListTablesRequest.Response large =
+                new ListTablesRequest.Response(
+                        Collections.nCopies(100_000, "name"), Optional.empty());
         try (HttpServer server = start(timeouts, call -> call.answer(large));
                 RawClient client = new RawClient(server, 4_096)) {
             for (int i = 0; i < 16; i++) {
@@ -108,8 +109,9 @@ class TimeoutsTest {
 
     @Test
     void aClientThatDoesNotReadMakesTheServerStopReading() throws Exception {
-        ListTablesResponse large =
-                new ListTablesResponse(Collections.nCopies(100_000, "name"), Optional.empty());
+        ListTablesRequest.Response large =
+                new ListTablesRequest.Response(
+                        Collections.nCopies(100_000, "name"), Optional.empty());
         try (HttpServer server =
                         start(
                                 Servers.TIMEOUTS,
@@ -137,7 +139,7 @@ class TimeoutsTest {
                 RawClient busy = new RawClient(server);
                 RawClient halfway = new RawClient(server)) {
             idle.send(RawClient.listTables("abc"));
-            next().answer(new ListTablesResponse(List.of(), Optional.empty()));
+            next().answer(new ListTablesRequest.Response(List.of(), Optional.empty()));
             idle.read();
             halfway.send(RawClient.post("ListTables", 50) + "{");
             busy.send(RawClient.listTables("abc"));
@@ -148,7 +150,7 @@ class TimeoutsTest {
             assertThat(halfway.isClosed()).isTrue();
             // The event loops are told one after the other; then it waits for the answer.
             await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
-            call.answer(new ListTablesResponse(List.of("answer"), Optional.empty()));
+            call.answer(new ListTablesRequest.Response(List.of("answer"), Optional.empty()));
             Response response = busy.read();
             assertThat(response.text()).contains("answer");
             assertThat(response.header("connection")).isEqualTo("close");
@@ -168,7 +170,7 @@ class TimeoutsTest {
             ApiCall call = next();
             server.close();
             assertThat(client.isClosed()).isTrue();
-            call.answer(new ListTablesResponse(List.of(), Optional.empty()));
+            call.answer(new ListTablesRequest.Response(List.of(), Optional.empty()));
         }
         assertThat(server.openConnections()).isZero();
     }

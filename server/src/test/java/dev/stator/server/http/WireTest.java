@@ -5,9 +5,8 @@ import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.DescribeEndpointsRequest;
-import dev.stator.core.operations.api.ListTablesRequest;
-import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.http.RawClient.Response;
@@ -72,10 +71,10 @@ class WireTest {
             case "overloaded" -> call.fail(new ApiError.ServiceUnavailable("try again"));
             case "large" ->
                     call.answer(
-                            new ListTablesResponse(
+                            new ListTablesRequest.Response(
                                     java.util.Collections.nCopies(1_000, "name"),
                                     Optional.empty()));
-            default -> call.answer(new ListTablesResponse(List.of(name), Optional.empty()));
+            default -> call.answer(new ListTablesRequest.Response(List.of(name), Optional.empty()));
         }
     }
 

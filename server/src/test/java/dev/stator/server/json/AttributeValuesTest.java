@@ -2,8 +2,8 @@ package dev.stator.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.GetItemRequest;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.items.GetItemRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;

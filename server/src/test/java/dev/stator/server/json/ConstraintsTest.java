@@ -3,6 +3,7 @@ package dev.stator.server.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.items.GetItemRequest;
 import dev.stator.model.error.ApiError;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -466,9 +467,9 @@ class ConstraintsTest {
     @Test
     void anArnNamesATable() {
         String arn = "arn:aws:dynamodb:us-east-1:000000000000:table/abc";
-        assertThat(
-                        JsonCalls.read(Operation.GET_ITEM, "{'TableName':'" + arn + "','Key':{}}")
-                                .tableNames())
-                .containsExactly(arn);
+        var get =
+                (GetItemRequest)
+                        JsonCalls.read(Operation.GET_ITEM, "{'TableName':'" + arn + "','Key':{}}");
+        assertThat(get.tableName()).isEqualTo(arn);
     }
 }

@@ -3,7 +3,7 @@ package dev.stator.server.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;

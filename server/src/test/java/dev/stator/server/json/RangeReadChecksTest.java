@@ -2,12 +2,12 @@ package dev.stator.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Choice;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanRequest;
+import dev.stator.core.operations.queries.QueryRequest;
+import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.model.error.ApiError;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

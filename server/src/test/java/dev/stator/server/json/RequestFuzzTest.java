@@ -3,7 +3,7 @@ package dev.stator.server.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -68,7 +68,7 @@ class RequestFuzzTest {
             Operation operation = OPERATIONS.get(random.nextInt(OPERATIONS.size()));
             try {
                 ApiRequest request = JsonCalls.JSON.read(operation, body, 0, body.length);
-                assertThat(request.tableNames()).isNotNull();
+                assertThat(request.operation()).isEqualTo(operation);
                 accepted++;
             } catch (ApiException refused) {
                 malformed += refused.error().equals(new ApiError.Serialization("")) ? 1 : 0;

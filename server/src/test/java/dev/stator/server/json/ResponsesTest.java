@@ -12,10 +12,6 @@ import dev.stator.core.operations.api.Capacity;
 import dev.stator.core.operations.api.ConsumedCapacity;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
-import dev.stator.core.operations.api.DescribeEndpointsResponse;
-import dev.stator.core.operations.api.DescribeLimitsResponse;
-import dev.stator.core.operations.api.DescribeTableResponse;
-import dev.stator.core.operations.api.DescribeTimeToLiveResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
@@ -24,8 +20,6 @@ import dev.stator.core.operations.api.ItemCollectionMetrics;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.KeysAndAttributes;
-import dev.stator.core.operations.api.ListTablesResponse;
-import dev.stator.core.operations.api.ListTagsOfResourceResponse;
 import dev.stator.core.operations.api.LocalSecondaryIndexDescription;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.ProvisionedThroughputDescription;
@@ -37,11 +31,17 @@ import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableClassSummary;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.Tag;
-import dev.stator.core.operations.api.TagResourceResponse;
 import dev.stator.core.operations.api.TimeToLiveStatus;
-import dev.stator.core.operations.api.UntagResourceResponse;
 import dev.stator.core.operations.api.WarmThroughputDescription;
 import dev.stator.core.operations.api.WriteRequest;
+import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.DescribeLimitsRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTagsOfResourceRequest;
+import dev.stator.core.operations.tables.TagResourceRequest;
+import dev.stator.core.operations.tables.UntagResourceRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
@@ -260,7 +260,7 @@ class ResponsesTest {
         String warmed =
                 "'WarmThroughput':{'ReadUnitsPerSecond':12000,'Status':'ACTIVE','WriteUnitsPerSecond':4000}";
         assertWritten(
-                new DescribeTableResponse(table),
+                new DescribeTableRequest.Response(table),
                 "{'Table':{'AttributeDefinitions':[{'AttributeName':'a','AttributeType':'B'}],",
                 "'BillingModeSummary':{'BillingMode':'PAY_PER_REQUEST','LastUpdateToPayPerRequestDateTime':0.001},",
                 "'CreationDateTime':1363729002.358,'DeletionProtectionEnabled':false,",
@@ -293,32 +293,35 @@ class ResponsesTest {
                         new TableDescription.Builder("abc", TableStatus.DELETING).build()),
                 "{'TableDescription':{'ItemCount':0,'TableName':'abc','TableSizeBytes':0,'TableStatus':'DELETING'}}");
         assertWritten(
-                new ListTablesResponse(List.of("abc", "def"), Optional.of("def")),
+                new ListTablesRequest.Response(List.of("abc", "def"), Optional.of("def")),
                 "{'TableNames':['abc','def'],'LastEvaluatedTableName':'def'}");
     }
 
     @Test
     void settings() {
         assertWritten(
-                new DescribeLimitsResponse(1, 2, 3, 4),
+                new DescribeLimitsRequest.Response(1, 2, 3, 4),
                 "{'AccountMaxReadCapacityUnits':1,'AccountMaxWriteCapacityUnits':2,'TableMaxReadCapacityUnits':3,",
                 "'TableMaxWriteCapacityUnits':4}");
         assertWritten(
-                new DescribeEndpointsResponse(
-                        List.of(new DescribeEndpointsResponse.Endpoint("localhost:8000", 1440))),
+                new DescribeEndpointsRequest.Response(
+                        List.of(
+                                new DescribeEndpointsRequest.Response.Endpoint(
+                                        "localhost:8000", 1440))),
                 "{'Endpoints':[{'Address':'localhost:8000','CachePeriodInMinutes':1440}]}");
         assertWritten(
-                new DescribeTimeToLiveResponse(TimeToLiveStatus.ENABLED, Optional.of("t")),
+                new DescribeTimeToLiveRequest.Response(TimeToLiveStatus.ENABLED, Optional.of("t")),
                 "{'TimeToLiveDescription':{'TimeToLiveStatus':'ENABLED','AttributeName':'t'}}");
         assertWritten(
                 new DescribeContinuousBackupsResponse(Optional.empty()),
                 "{'ContinuousBackupsDescription':{'ContinuousBackupsStatus':'ENABLED',",
                 "'PointInTimeRecoveryDescription':{'PointInTimeRecoveryStatus':'DISABLED'}}}");
         assertWritten(
-                new ListTagsOfResourceResponse(List.of(new Tag("k", "v")), Optional.empty()),
+                new ListTagsOfResourceRequest.Response(
+                        List.of(new Tag("k", "v")), Optional.empty()),
                 "{'Tags':[{'Key':'k','Value':'v'}]}");
-        assertWritten(new TagResourceResponse(), "");
-        assertWritten(new UntagResourceResponse(), "");
+        assertWritten(new TagResourceRequest.Response(), "");
+        assertWritten(new UntagResourceRequest.Response(), "");
     }
 
     @Test

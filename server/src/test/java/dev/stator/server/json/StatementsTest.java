@@ -7,14 +7,14 @@ import static dev.stator.server.json.JsonCalls.refusal;
 import static dev.stator.server.json.JsonCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
-import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
+import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;

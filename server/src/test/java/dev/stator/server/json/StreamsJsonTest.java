@@ -2,22 +2,21 @@ package dev.stator.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetRecordsResponse;
-import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
-import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ShardIteratorType;
 import dev.stator.core.operations.api.StreamDescription;
 import dev.stator.core.operations.api.StreamRecord;
-import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
-import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
+import dev.stator.core.operations.streams.DescribeStreamRequest;
+import dev.stator.core.operations.streams.GetRecordsRequest;
+import dev.stator.core.operations.streams.GetShardIteratorRequest;
+import dev.stator.core.operations.streams.ListStreamsRequest;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -210,7 +209,7 @@ class StreamsJsonTest {
 
     @Test
     void timeToLiveIsWritten() {
-        assertThat(JsonCalls.write(new UpdateTimeToLiveResponse(true, "e")))
+        assertThat(JsonCalls.write(new UpdateTimeToLiveRequest.Response(true, "e")))
                 .isEqualTo("{'TimeToLiveSpecification':{'AttributeName':'e','Enabled':true}}");
     }
 }

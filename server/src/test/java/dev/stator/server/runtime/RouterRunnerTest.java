@@ -3,7 +3,7 @@ package dev.stator.server.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
@@ -30,7 +30,7 @@ class RouterRunnerTest {
                     new ClusterNode(new NodeId(0, 3), "c"));
     private static final Address ROUTER =
             new Address(CLUSTER.getFirst().node(), Address.Role.ROUTER, 0);
-    private static final Caller CALLER = new Caller("123456789012", "us-east-1");
+    private static final Caller CALLER = new Caller("123456789012", "key", "us-east-1");
     private static final RouterPlace PLACE = new RouterPlace(ROUTER, CLUSTER, "us-east-1");
     private static final long WAIT_SECONDS_MAX = 30;
 

@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.jobs.LoadPort;
-import dev.stator.core.operations.Operations;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterLimits;
@@ -67,7 +67,7 @@ final class RouterProcess {
                         place,
                         RouterLimits.DEFAULT,
                         random.nextLong(),
-                        Operations::start,
+                        Authorizer.ALLOW_ALL,
                         this::send);
     }
 
@@ -103,7 +103,7 @@ final class RouterProcess {
                     router.start(
                             new Reply(call),
                             request,
-                            new Caller(call.accountId(), REGION),
+                            new Caller(call.accountId(), "simulated", REGION),
                             process.clockNanos(),
                             process.node().wallClockMillis());
                     router.flush();

@@ -3,7 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;

@@ -1,17 +1,16 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
-import dev.stator.core.operations.api.DescribeArchiveRequest;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.DescribeArchiveRequest;
+import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
@@ -190,7 +189,7 @@ final class Api {
     /** Returns empty if there is no such table. */
     Optional<TableStatus> statusOf(String table) {
         return ask(new DescribeTableRequest(table))
-                .as(DescribeTableResponse.class)
+                .as(DescribeTableRequest.Response.class)
                 .map(told -> told.table().tableStatus());
     }
 

@@ -2,7 +2,7 @@ package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.BackupResponse.Status;
-import dev.stator.core.operations.api.DescribeArchiveRequest;
+import dev.stator.core.operations.backups.DescribeArchiveRequest;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.LossListing;

@@ -1,8 +1,8 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.RestoreClusterRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.RestoreClusterResponse;
+import dev.stator.core.operations.backups.RestoreClusterRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;

@@ -1,21 +1,20 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.BackupRequest;
-import dev.stator.core.operations.api.CancelJobRequest;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
-import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
-import dev.stator.core.operations.api.ImportTableRequest;
 import dev.stator.core.operations.api.JobsResponse;
-import dev.stator.core.operations.api.ListJobsRequest;
-import dev.stator.core.operations.api.RestoreArchivedTableRequest;
 import dev.stator.core.operations.api.RestoreOverrides;
-import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.CancelJobRequest;
+import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.backups.ExportTableToPointInTimeRequest;
+import dev.stator.core.operations.backups.ImportTableRequest;
+import dev.stator.core.operations.backups.ListJobsRequest;
+import dev.stator.core.operations.backups.RestoreArchivedTableRequest;
+import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.TransferSpec;
@@ -130,7 +129,7 @@ final class Restores {
         String table =
                 api.get(
                                 new DescribeTableRequest(moment.table().name()),
-                                DescribeTableResponse.class)
+                                DescribeTableRequest.Response.class)
                         .table()
                         .tableArn()
                         .orElseThrow();

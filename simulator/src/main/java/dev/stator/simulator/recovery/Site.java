@@ -1,12 +1,12 @@
 package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.CreateBackupResponse;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Backup;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.PutItemRequest;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.operations.items.DeleteItemRequest;
+import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.admission.ThrottlingErrors;
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.GetItemRequest;
-import dev.stator.core.operations.api.ScanRequest;
+import dev.stator.core.operations.items.GetItemRequest;
+import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.simulator.cluster.ClientCall;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
+import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.Guard;

@@ -1,10 +1,7 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.CreateTableRequest;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.GlobalSecondaryIndexUpdate;
 import dev.stator.core.operations.api.IndexProjection;
@@ -12,12 +9,14 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.api.Select;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
+import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.tables.CreateTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
@@ -226,7 +225,7 @@ public final class IndexClient {
                 "describe table",
                 new DescribeTableRequest(TABLE),
                 end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableResponse response)
+                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
                             && isActive(response)) {
                         useNewIndex();
                     } else {
@@ -237,7 +236,7 @@ public final class IndexClient {
                 });
     }
 
-    private static boolean isActive(DescribeTableResponse response) {
+    private static boolean isActive(DescribeTableRequest.Response response) {
         return response.table().globalSecondaryIndexes().stream()
                 .anyMatch(index ->
                         index.indexName().equals(BY_SORT_KEY)

@@ -1,7 +1,6 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
@@ -72,7 +71,7 @@ final class LateStreams {
                 "describe table",
                 new DescribeTableRequest(table),
                 end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableResponse response)
+                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
                             && response.table().tableStatus() == TableStatus.ACTIVE
                             && response.table().latestStreamArn().isPresent()) {
                         enabled();

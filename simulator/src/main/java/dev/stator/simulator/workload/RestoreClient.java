@@ -1,24 +1,23 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.RestoreTableResponse;
-import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
+import dev.stator.core.operations.backups.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -320,7 +319,7 @@ public final class RestoreClient {
                     new DescribeTableRequest(target),
                     end -> {
                         switch (end) {
-                            case Connection.End.Served(DescribeTableResponse told)
+                            case Connection.End.Served(DescribeTableRequest.Response told)
                                     when told.table().tableStatus() == TableStatus.ACTIVE ->
                                     scan(Optional.empty(), items -> restored(told, items));
                             case Connection.End.Refused _ -> gone();
@@ -342,7 +341,7 @@ public final class RestoreClient {
             return workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
         }
 
-        private void restored(DescribeTableResponse told, List<Item> items) {
+        private void restored(DescribeTableRequest.Response told, List<Item> items) {
             simulation.happened(RareEvent.TABLE_RESTORED);
             boolean hasAccounts = source.name().equals(Accounts.TABLE);
             backup.filter(_ -> areReadsCurrent()).ifPresent(known -> judge(known, items));

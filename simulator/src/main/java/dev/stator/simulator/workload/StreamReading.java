@@ -1,19 +1,18 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
-import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetRecordsResponse;
-import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
 import dev.stator.core.operations.api.StreamDescription;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.UpdateTableResponse;
+import dev.stator.core.operations.streams.DescribeStreamRequest;
+import dev.stator.core.operations.streams.GetRecordsRequest;
+import dev.stator.core.operations.streams.GetShardIteratorRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
@@ -133,7 +132,7 @@ public final class StreamReading {
         }
         ask(
                 new DescribeTableRequest(table.name()),
-                DescribeTableResponse.class,
+                DescribeTableRequest.Response.class,
                 found ->
                         found.table()
                                 .latestStreamArn()

@@ -1,11 +1,10 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.DeleteTableRequest;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.Guard;
@@ -150,7 +149,7 @@ final class TableClient {
                 new DescribeTableRequest(TABLE),
                 end -> {
                     switch (end) {
-                        case Connection.End.Served(DescribeTableResponse response) -> {
+                        case Connection.End.Served(DescribeTableRequest.Response response) -> {
                             TableStatus status = response.table().tableStatus();
                             if (status == TableStatus.ACTIVE) {
                                 active();

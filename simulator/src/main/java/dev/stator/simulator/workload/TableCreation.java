@@ -1,8 +1,7 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
@@ -11,7 +10,8 @@ import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
+import dev.stator.core.operations.tables.CreateTableRequest;
+import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.InitialPartitions;

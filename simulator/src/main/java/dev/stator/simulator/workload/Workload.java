@@ -1,9 +1,8 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.operations.api.DescribeTableRequest;
-import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.GetItemResponse;
+import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
@@ -201,7 +200,7 @@ public final class Workload {
                 "describe table",
                 new DescribeTableRequest(name),
                 end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableResponse response)
+                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
                             && response.table().tableStatus() == TableStatus.ACTIVE) {
                         active.add(name);
                         whenActive.run();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Answers {@link ListAlarmsRequest}. */
+/** Answers ListAlarms. */
 public record AlarmsResponse(List<Node> nodes) implements ApiResponse {
     /**
      * @param alarms those that fire, and those that have ended lately

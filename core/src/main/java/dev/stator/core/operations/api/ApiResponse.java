@@ -1,4 +1,4 @@
 package dev.stator.core.operations.api;
 
-/** The answer to an {@link ApiRequest} that succeeded, as it goes over the wire. */
+/** The answer to an API request that succeeded, as it goes over the wire. */
 public interface ApiResponse {}

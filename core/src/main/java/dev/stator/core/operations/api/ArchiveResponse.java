@@ -3,5 +3,5 @@ package dev.stator.core.operations.api;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.LossListing;
 
-/** Answers {@link DescribeArchiveRequest} and {@link AcceptLossRequest}. */
+/** Answers DescribeArchive and AcceptLoss. */
 public record ArchiveResponse(ArchiveListing archive, LossListing losses) implements ApiResponse {}

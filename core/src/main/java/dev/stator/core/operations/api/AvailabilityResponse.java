@@ -3,7 +3,7 @@ package dev.stator.core.operations.api;
 import dev.stator.core.availability.AvailabilityReport;
 
 /**
- * Answers {@link DescribeAvailabilityRequest}.
+ * Answers DescribeAvailability.
  *
  * @param subjects how many subjects are listed at most
  */

@@ -1,113 +1,195 @@
 package dev.stator.core.operations.api;
 
+import static dev.stator.core.operations.api.Audience.CLIENTS;
+import static dev.stator.core.operations.api.Audience.OPERATORS;
+import static dev.stator.core.operations.api.Audience.STREAM_CLIENTS;
+import static dev.stator.core.operations.api.IamAction.OF_MEMBERS;
+import static dev.stator.core.operations.api.IamAction.dynamodb;
+import static dev.stator.core.operations.api.IamAction.stator;
+import static dev.stator.core.operations.api.Metering.BATCH;
+import static dev.stator.core.operations.api.Metering.ITEMS;
+import static dev.stator.core.operations.api.Metering.NONE;
+import static dev.stator.core.operations.api.Metering.RECORDS;
+import static dev.stator.model.error.ThrottlingReason.Access.READ;
+import static dev.stator.model.error.ThrottlingReason.Access.WRITE;
+
+import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The catalogue of what a client may ask for: the operations of the API. */
+/**
+ * The catalogue of all that a client or an operator may ask for. A row states the name, the
+ * audience, the IAM action, whether the operation reads or writes, and how it is metered. The
+ * actions of DynamoDB are those of the Service Authorization Reference.
+ */
 public enum Operation {
-    PUT_ITEM("PutItem"),
-    GET_ITEM("GetItem"),
-    UPDATE_ITEM("UpdateItem"),
-    DELETE_ITEM("DeleteItem"),
-    QUERY("Query"),
-    SCAN("Scan"),
-    BATCH_GET_ITEM("BatchGetItem"),
-    BATCH_WRITE_ITEM("BatchWriteItem"),
-    TRANSACT_GET_ITEMS("TransactGetItems"),
-    TRANSACT_WRITE_ITEMS("TransactWriteItems"),
-    EXECUTE_STATEMENT("ExecuteStatement"),
-    BATCH_EXECUTE_STATEMENT("BatchExecuteStatement"),
-    EXECUTE_TRANSACTION("ExecuteTransaction"),
-    CREATE_TABLE("CreateTable"),
-    DESCRIBE_TABLE("DescribeTable"),
-    LIST_TABLES("ListTables"),
-    DELETE_TABLE("DeleteTable"),
-    UPDATE_TABLE("UpdateTable"),
-    DESCRIBE_LIMITS("DescribeLimits"),
-    DESCRIBE_ENDPOINTS("DescribeEndpoints"),
-    DESCRIBE_TIME_TO_LIVE("DescribeTimeToLive"),
-    DESCRIBE_CONTINUOUS_BACKUPS("DescribeContinuousBackups"),
-    UPDATE_CONTINUOUS_BACKUPS("UpdateContinuousBackups"),
-    RESTORE_TABLE_TO_POINT_IN_TIME("RestoreTableToPointInTime"),
-    LIST_TAGS_OF_RESOURCE("ListTagsOfResource"),
-    TAG_RESOURCE("TagResource"),
-    UNTAG_RESOURCE("UntagResource"),
-    PUT_RESOURCE_POLICY("PutResourcePolicy"),
-    GET_RESOURCE_POLICY("GetResourcePolicy"),
-    DELETE_RESOURCE_POLICY("DeleteResourcePolicy"),
-    UPDATE_TIME_TO_LIVE("UpdateTimeToLive"),
-    LIST_STREAMS("ListStreams"),
-    DESCRIBE_STREAM("DescribeStream"),
-    GET_SHARD_ITERATOR("GetShardIterator"),
-    GET_RECORDS("GetRecords"),
+    PUT_ITEM("PutItem", CLIENTS, dynamodb("PutItem"), WRITE, ITEMS),
+    GET_ITEM("GetItem", CLIENTS, dynamodb("GetItem"), READ, ITEMS),
+    UPDATE_ITEM("UpdateItem", CLIENTS, dynamodb("UpdateItem"), WRITE, ITEMS),
+    DELETE_ITEM("DeleteItem", CLIENTS, dynamodb("DeleteItem"), WRITE, ITEMS),
+    QUERY("Query", CLIENTS, dynamodb("Query"), READ, ITEMS),
+    SCAN("Scan", CLIENTS, dynamodb("Scan"), READ, ITEMS),
+    BATCH_GET_ITEM("BatchGetItem", CLIENTS, dynamodb("BatchGetItem"), READ, BATCH),
+    BATCH_WRITE_ITEM("BatchWriteItem", CLIENTS, dynamodb("BatchWriteItem"), WRITE, BATCH),
+    TRANSACT_GET_ITEMS("TransactGetItems", CLIENTS, OF_MEMBERS, READ, ITEMS),
+    TRANSACT_WRITE_ITEMS("TransactWriteItems", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+    EXECUTE_STATEMENT("ExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+    BATCH_EXECUTE_STATEMENT("BatchExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, BATCH),
+    EXECUTE_TRANSACTION("ExecuteTransaction", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
 
-    LIST_NODES("ListNodes"),
-    LIST_GROUPS("ListGroups"),
-    LIST_PARTITIONS("ListPartitions"),
-    DESCRIBE_HEAT("DescribeHeat"),
-    LIST_SCRUBS("ListScrubs"),
-    LIST_EVENTS("ListEvents"),
-    DESCRIBE_AVAILABILITY("DescribeAvailability"),
-    LIST_ALARMS("ListAlarms"),
-    CONFIGURE_THROTTLING("ConfigureThrottling"),
-    DESCRIBE_CAPACITY("DescribeCapacity"),
-    DESCRIBE_ARCHIVE("DescribeArchive"),
-    ACCEPT_LOSS("AcceptLoss"),
-    DRAIN_NODE("DrainNode"),
-    REMOVE_NODE("RemoveNode"),
-    REPLACE_NODE("ReplaceNode"),
-    RESTORE_CLUSTER("RestoreCluster"),
-    LIST_JOBS("ListJobs"),
-    CANCEL_JOB("CancelJob"),
-    RESTORE_ARCHIVED_TABLE("RestoreArchivedTable"),
+    CREATE_TABLE("CreateTable", CLIENTS, dynamodb("CreateTable"), WRITE, NONE),
+    DESCRIBE_TABLE("DescribeTable", CLIENTS, dynamodb("DescribeTable"), READ, NONE),
+    LIST_TABLES("ListTables", CLIENTS, dynamodb("ListTables"), READ, NONE),
+    DELETE_TABLE("DeleteTable", CLIENTS, dynamodb("DeleteTable"), WRITE, NONE),
+    UPDATE_TABLE("UpdateTable", CLIENTS, dynamodb("UpdateTable"), WRITE, NONE),
+    DESCRIBE_LIMITS("DescribeLimits", CLIENTS, dynamodb("DescribeLimits"), READ, NONE),
+    DESCRIBE_ENDPOINTS("DescribeEndpoints", CLIENTS, dynamodb("DescribeEndpoints"), READ, NONE),
+    DESCRIBE_TIME_TO_LIVE(
+            "DescribeTimeToLive", CLIENTS, dynamodb("DescribeTimeToLive"), READ, NONE),
+    LIST_TAGS_OF_RESOURCE(
+            "ListTagsOfResource", CLIENTS, dynamodb("ListTagsOfResource"), READ, NONE),
+    TAG_RESOURCE("TagResource", CLIENTS, dynamodb("TagResource"), WRITE, NONE),
+    UNTAG_RESOURCE("UntagResource", CLIENTS, dynamodb("UntagResource"), WRITE, NONE),
+    PUT_RESOURCE_POLICY("PutResourcePolicy", CLIENTS, dynamodb("PutResourcePolicy"), WRITE, NONE),
+    GET_RESOURCE_POLICY("GetResourcePolicy", CLIENTS, dynamodb("GetResourcePolicy"), READ, NONE),
+    DELETE_RESOURCE_POLICY(
+            "DeleteResourcePolicy", CLIENTS, dynamodb("DeleteResourcePolicy"), WRITE, NONE),
+    UPDATE_TIME_TO_LIVE("UpdateTimeToLive", CLIENTS, dynamodb("UpdateTimeToLive"), WRITE, NONE),
+    DESCRIBE_CONTRIBUTOR_INSIGHTS(
+            "DescribeContributorInsights",
+            CLIENTS,
+            dynamodb("DescribeContributorInsights"),
+            READ,
+            NONE),
+    LIST_CONTRIBUTOR_INSIGHTS(
+            "ListContributorInsights", CLIENTS, dynamodb("ListContributorInsights"), READ, NONE),
+    UPDATE_CONTRIBUTOR_INSIGHTS(
+            "UpdateContributorInsights",
+            CLIENTS,
+            dynamodb("UpdateContributorInsights"),
+            WRITE,
+            NONE),
 
-    CREATE_BACKUP("CreateBackup"),
-    DESCRIBE_BACKUP("DescribeBackup"),
-    DELETE_BACKUP("DeleteBackup"),
-    LIST_BACKUPS("ListBackups"),
-    RESTORE_TABLE_FROM_BACKUP("RestoreTableFromBackup"),
+    LIST_STREAMS("ListStreams", STREAM_CLIENTS, dynamodb("ListStreams"), READ, NONE),
+    DESCRIBE_STREAM("DescribeStream", STREAM_CLIENTS, dynamodb("DescribeStream"), READ, NONE),
+    GET_SHARD_ITERATOR(
+            "GetShardIterator", STREAM_CLIENTS, dynamodb("GetShardIterator"), READ, NONE),
+    GET_RECORDS("GetRecords", STREAM_CLIENTS, dynamodb("GetRecords"), READ, RECORDS),
 
-    EXPORT_TABLE_TO_POINT_IN_TIME("ExportTableToPointInTime"),
-    DESCRIBE_EXPORT("DescribeExport"),
-    LIST_EXPORTS("ListExports"),
-    IMPORT_TABLE("ImportTable"),
-    DESCRIBE_IMPORT("DescribeImport"),
-    LIST_IMPORTS("ListImports"),
-    CREATE_GLOBAL_TABLE("CreateGlobalTable", State.UNBUILT),
-    DESCRIBE_GLOBAL_TABLE("DescribeGlobalTable", State.UNBUILT),
-    LIST_GLOBAL_TABLES("ListGlobalTables", State.UNBUILT),
-    UPDATE_GLOBAL_TABLE("UpdateGlobalTable", State.UNBUILT),
-    DESCRIBE_GLOBAL_TABLE_SETTINGS("DescribeGlobalTableSettings", State.UNBUILT),
-    UPDATE_GLOBAL_TABLE_SETTINGS("UpdateGlobalTableSettings", State.UNBUILT),
-    DESCRIBE_TABLE_REPLICA_AUTO_SCALING("DescribeTableReplicaAutoScaling", State.UNBUILT),
-    UPDATE_TABLE_REPLICA_AUTO_SCALING("UpdateTableReplicaAutoScaling", State.UNBUILT),
-    ENABLE_KINESIS_STREAMING_DESTINATION("EnableKinesisStreamingDestination", State.UNBUILT),
-    DISABLE_KINESIS_STREAMING_DESTINATION("DisableKinesisStreamingDestination", State.UNBUILT),
-    DESCRIBE_KINESIS_STREAMING_DESTINATION("DescribeKinesisStreamingDestination", State.UNBUILT),
-    UPDATE_KINESIS_STREAMING_DESTINATION("UpdateKinesisStreamingDestination", State.UNBUILT),
-    DESCRIBE_CONTRIBUTOR_INSIGHTS("DescribeContributorInsights"),
-    LIST_CONTRIBUTOR_INSIGHTS("ListContributorInsights"),
-    UPDATE_CONTRIBUTOR_INSIGHTS("UpdateContributorInsights"),
-    SEARCH_VECTORS("SearchVectors", State.UNBUILT),
-    START_BULK_PUT_ITEMS("StartBulkPutItems", State.UNBUILT),
-    DESCRIBE_BULK_OPERATION("DescribeBulkOperation", State.UNBUILT),
-    LIST_BULK_OPERATIONS("ListBulkOperations", State.UNBUILT),
-    CANCEL_BULK_OPERATION("CancelBulkOperation", State.UNBUILT);
+    DESCRIBE_CONTINUOUS_BACKUPS(
+            "DescribeContinuousBackups",
+            CLIENTS,
+            dynamodb("DescribeContinuousBackups"),
+            READ,
+            NONE),
+    UPDATE_CONTINUOUS_BACKUPS(
+            "UpdateContinuousBackups", CLIENTS, dynamodb("UpdateContinuousBackups"), WRITE, NONE),
+    RESTORE_TABLE_TO_POINT_IN_TIME(
+            "RestoreTableToPointInTime",
+            CLIENTS,
+            dynamodb("RestoreTableToPointInTime"),
+            WRITE,
+            NONE),
+    CREATE_BACKUP("CreateBackup", CLIENTS, dynamodb("CreateBackup"), WRITE, NONE),
+    DESCRIBE_BACKUP("DescribeBackup", CLIENTS, dynamodb("DescribeBackup"), READ, NONE),
+    DELETE_BACKUP("DeleteBackup", CLIENTS, dynamodb("DeleteBackup"), WRITE, NONE),
+    LIST_BACKUPS("ListBackups", CLIENTS, dynamodb("ListBackups"), READ, NONE),
+    RESTORE_TABLE_FROM_BACKUP(
+            "RestoreTableFromBackup", CLIENTS, dynamodb("RestoreTableFromBackup"), WRITE, NONE),
+    EXPORT_TABLE_TO_POINT_IN_TIME(
+            "ExportTableToPointInTime", CLIENTS, dynamodb("ExportTableToPointInTime"), WRITE, NONE),
+    DESCRIBE_EXPORT("DescribeExport", CLIENTS, dynamodb("DescribeExport"), READ, NONE),
+    LIST_EXPORTS("ListExports", CLIENTS, dynamodb("ListExports"), READ, NONE),
+    IMPORT_TABLE("ImportTable", CLIENTS, dynamodb("ImportTable"), WRITE, NONE),
+    DESCRIBE_IMPORT("DescribeImport", CLIENTS, dynamodb("DescribeImport"), READ, NONE),
+    LIST_IMPORTS("ListImports", CLIENTS, dynamodb("ListImports"), READ, NONE),
 
-    private enum State {
-        BUILT,
-        /**
-         * The feature does not exist here. The operation answers as the service does where a
-         * feature is off or nothing of the kind exists, and refuses to switch anything on.
-         */
-        UNBUILT
-    }
+    CREATE_GLOBAL_TABLE("CreateGlobalTable", CLIENTS, dynamodb("CreateGlobalTable"), WRITE, NONE),
+    DESCRIBE_GLOBAL_TABLE(
+            "DescribeGlobalTable", CLIENTS, dynamodb("DescribeGlobalTable"), READ, NONE),
+    LIST_GLOBAL_TABLES("ListGlobalTables", CLIENTS, dynamodb("ListGlobalTables"), READ, NONE),
+    UPDATE_GLOBAL_TABLE("UpdateGlobalTable", CLIENTS, dynamodb("UpdateGlobalTable"), WRITE, NONE),
+    DESCRIBE_GLOBAL_TABLE_SETTINGS(
+            "DescribeGlobalTableSettings",
+            CLIENTS,
+            dynamodb("DescribeGlobalTableSettings"),
+            READ,
+            NONE),
+    UPDATE_GLOBAL_TABLE_SETTINGS(
+            "UpdateGlobalTableSettings",
+            CLIENTS,
+            dynamodb("UpdateGlobalTableSettings"),
+            WRITE,
+            NONE),
+    DESCRIBE_TABLE_REPLICA_AUTO_SCALING(
+            "DescribeTableReplicaAutoScaling",
+            CLIENTS,
+            dynamodb("DescribeTableReplicaAutoScaling"),
+            READ,
+            NONE),
+    UPDATE_TABLE_REPLICA_AUTO_SCALING(
+            "UpdateTableReplicaAutoScaling",
+            CLIENTS,
+            dynamodb("UpdateTableReplicaAutoScaling"),
+            WRITE,
+            NONE),
+    ENABLE_KINESIS_STREAMING_DESTINATION(
+            "EnableKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("EnableKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    DISABLE_KINESIS_STREAMING_DESTINATION(
+            "DisableKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("DisableKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    DESCRIBE_KINESIS_STREAMING_DESTINATION(
+            "DescribeKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("DescribeKinesisStreamingDestination"),
+            READ,
+            NONE),
+    UPDATE_KINESIS_STREAMING_DESTINATION(
+            "UpdateKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("UpdateKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    SEARCH_VECTORS("SearchVectors", CLIENTS, dynamodb("SearchVectors"), READ, NONE),
+    START_BULK_PUT_ITEMS("StartBulkPutItems", CLIENTS, dynamodb("BulkPutItems"), WRITE, NONE),
+    DESCRIBE_BULK_OPERATION(
+            "DescribeBulkOperation", CLIENTS, dynamodb("DescribeBulkOperation"), READ, NONE),
+    LIST_BULK_OPERATIONS("ListBulkOperations", CLIENTS, dynamodb("ListBulkOperations"), READ, NONE),
+    CANCEL_BULK_OPERATION(
+            "CancelBulkOperation", CLIENTS, dynamodb("CancelBulkOperation"), WRITE, NONE),
 
-    private static final String TARGET_PREFIX = "DynamoDB_20120810.";
-    private static final String STREAMS_TARGET_PREFIX = "DynamoDBStreams_20120810.";
-    private static final String OPERATORS_TARGET_PREFIX = "StatorAdmin_20261221.";
+    LIST_NODES("ListNodes", OPERATORS, stator("ListNodes"), READ, NONE),
+    LIST_GROUPS("ListGroups", OPERATORS, stator("ListGroups"), READ, NONE),
+    LIST_PARTITIONS("ListPartitions", OPERATORS, stator("ListPartitions"), READ, NONE),
+    DESCRIBE_HEAT("DescribeHeat", OPERATORS, stator("DescribeHeat"), READ, NONE),
+    LIST_SCRUBS("ListScrubs", OPERATORS, stator("ListScrubs"), READ, NONE),
+    LIST_EVENTS("ListEvents", OPERATORS, stator("ListEvents"), READ, NONE),
+    DESCRIBE_AVAILABILITY(
+            "DescribeAvailability", OPERATORS, stator("DescribeAvailability"), READ, NONE),
+    LIST_ALARMS("ListAlarms", OPERATORS, stator("ListAlarms"), READ, NONE),
+    CONFIGURE_THROTTLING(
+            "ConfigureThrottling", OPERATORS, stator("ConfigureThrottling"), WRITE, NONE),
+    DESCRIBE_CAPACITY("DescribeCapacity", OPERATORS, stator("DescribeCapacity"), READ, NONE),
+    DESCRIBE_ARCHIVE("DescribeArchive", OPERATORS, stator("DescribeArchive"), READ, NONE),
+    ACCEPT_LOSS("AcceptLoss", OPERATORS, stator("AcceptLoss"), WRITE, NONE),
+    DRAIN_NODE("DrainNode", OPERATORS, stator("DrainNode"), WRITE, NONE),
+    REMOVE_NODE("RemoveNode", OPERATORS, stator("RemoveNode"), WRITE, NONE),
+    REPLACE_NODE("ReplaceNode", OPERATORS, stator("ReplaceNode"), WRITE, NONE),
+    RESTORE_CLUSTER("RestoreCluster", OPERATORS, stator("RestoreCluster"), WRITE, NONE),
+    LIST_JOBS("ListJobs", OPERATORS, stator("ListJobs"), READ, NONE),
+    CANCEL_JOB("CancelJob", OPERATORS, stator("CancelJob"), WRITE, NONE),
+    RESTORE_ARCHIVED_TABLE(
+            "RestoreArchivedTable", OPERATORS, stator("RestoreArchivedTable"), WRITE, NONE);
+
     private static final Map<String, Operation> BY_TARGET = new HashMap<>();
 
     static {
@@ -117,56 +199,30 @@ public enum Operation {
     }
 
     private final String wireName;
-    private final State state;
+    private final Audience audience;
 
-    Operation(String wireName) {
-        this(wireName, State.BUILT);
-    }
+    @SuppressWarnings("ImmutableEnumChecker") // A record of one string.
+    private final IamAction action;
 
-    Operation(String wireName, State state) {
+    private final Access access;
+    private final Metering metering;
+
+    Operation(
+            String wireName,
+            Audience audience,
+            IamAction action,
+            Access access,
+            Metering metering) {
         this.wireName = wireName;
-        this.state = state;
+        this.audience = audience;
+        this.action = action;
+        this.access = access;
+        this.metering = metering;
     }
 
-    /** The value of the X-Amz-Target header that names the operation. */
-    public String target() {
-        return switch (this) {
-            case LIST_STREAMS, DESCRIBE_STREAM, GET_SHARD_ITERATOR, GET_RECORDS ->
-                    STREAMS_TARGET_PREFIX + wireName;
-            default -> (isForOperators() ? OPERATORS_TARGET_PREFIX : TARGET_PREFIX) + wireName;
-        };
-    }
-
-    /** Whether it is for operators of the cluster only, and unknown to the service. */
-    public boolean isForOperators() {
-        return switch (this) {
-            case LIST_NODES,
-                    LIST_GROUPS,
-                    LIST_PARTITIONS,
-                    DESCRIBE_HEAT,
-                    LIST_SCRUBS,
-                    LIST_EVENTS,
-                    DESCRIBE_AVAILABILITY,
-                    LIST_ALARMS,
-                    CONFIGURE_THROTTLING,
-                    DESCRIBE_CAPACITY,
-                    DESCRIBE_ARCHIVE,
-                    ACCEPT_LOSS,
-                    RESTORE_CLUSTER,
-                    LIST_JOBS,
-                    CANCEL_JOB,
-                    RESTORE_ARCHIVED_TABLE,
-                    DRAIN_NODE,
-                    REMOVE_NODE,
-                    REPLACE_NODE ->
-                    true;
-            default -> false;
-        };
-    }
-
-    /** Whether the operation does what the API says, and not only that there is nothing to do. */
-    public boolean isBuilt() {
-        return state == State.BUILT;
+    /** The operation that the value of X-Amz-Target names; empty if there is none. */
+    public static Optional<Operation> forTarget(@Nullable String target) {
+        return target == null ? Optional.empty() : Optional.ofNullable(BY_TARGET.get(target));
     }
 
     /** The name in the API reference. */
@@ -174,8 +230,25 @@ public enum Operation {
         return wireName;
     }
 
-    /** The operation that the value of X-Amz-Target names; empty if there is none. */
-    public static Optional<Operation> forTarget(@Nullable String target) {
-        return target == null ? Optional.empty() : Optional.ofNullable(BY_TARGET.get(target));
+    /** The value of the X-Amz-Target header that names the operation. */
+    public String target() {
+        return audience.targetPrefix() + wireName;
+    }
+
+    public boolean isForOperators() {
+        return audience == OPERATORS;
+    }
+
+    public IamAction action() {
+        return action;
+    }
+
+    /** Whether no request of it changes anything. The operations of PartiQL may write. */
+    public boolean isReadOnly() {
+        return access == READ;
+    }
+
+    public Metering metering() {
+        return metering;
     }
 }

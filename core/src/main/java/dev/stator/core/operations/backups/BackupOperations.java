@@ -1,11 +1,11 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.tables.RestoredTables;
@@ -19,6 +19,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -27,7 +28,7 @@ import java.util.function.Function;
  * RestoreTableFromBackup). The router checks ARNs and overrides; auto-admin checks the states.
  */
 public final class BackupOperations {
-    private static final String ARN_PART = "/backup/";
+    private static final String ARN_PART = IamResource.Kind.BACKUP.infix();
     private static final int ARN_LENGTH_MAX = 1_024;
 
     private BackupOperations() {}
@@ -54,6 +55,9 @@ public final class BackupOperations {
                                                     context)));
             case BackupRequest.Listing list -> list(list, context);
             case BackupRequest.RestoreTable restore -> {
+                context.bind(backupOf(restore.backupArn()));
+                context.bind(TableReference.named(restore.targetTableName()));
+                RestoreOperations.bindTarget(restore.targetTableName(), context);
                 tableOf(restore.backupArn()).checkRestore(context, restore.overrides());
                 askInAnyRegion(
                         restore.backupArn(),
@@ -66,7 +70,7 @@ public final class BackupOperations {
 
     /** An auto-admin of any version says whether the table is missing. */
     private static void create(BackupRequest.Create request, OperationContext context) {
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
         ContinuousBackups.withTable(
                 name,
                 "Table not found: " + name,
@@ -85,9 +89,12 @@ public final class BackupOperations {
     }
 
     private static void list(BackupRequest.Listing request, OperationContext context) {
+        context.bind(IamResource.Wildcard.ALL);
+        Optional<TableReference> table = request.tableName().map(TableReference::parse);
+        table.ifPresent(given -> given.checkControl(context));
         BackupQuery query =
                 new BackupQuery(
-                        request.tableName().map(given -> ControlPlane.tableName(context, given)),
+                        table.map(TableReference::name),
                         request.types(),
                         request.fromMillis(),
                         request.beforeMillis(),
@@ -135,13 +142,14 @@ public final class BackupOperations {
         return TableReference.parse(arn.substring(0, at));
     }
 
+    private static IamResource.OfTable backupOf(String arn) {
+        return IamResource.OfTable.in(arn, tableOf(arn), IamResource.Kind.BACKUP);
+    }
+
     private static Backup.Key keyOf(String arn, OperationContext context) {
-        TableReference table = tableOf(arn);
-        table.checkAccount(context);
-        return new Backup.Key(
-                context.accountId(),
-                table.name(),
-                arn.substring(arn.lastIndexOf(ARN_PART) + ARN_PART.length()));
+        IamResource.OfTable backup = backupOf(arn);
+        backup.table().checkAccount(context);
+        return new Backup.Key(context.accountId(), backup.table().name(), backup.name());
     }
 
     /** Goes on with the backup of an ARN. The API has no state for one that has failed. */
@@ -150,6 +158,7 @@ public final class BackupOperations {
             Function<Backup.Key, AdminRequest> request,
             OperationContext context,
             Consumer<Backup> then) {
+        context.bind(backupOf(arn));
         tableOf(arn).checkAccount(context);
         if (!tableOf(arn).isOfRegion(context)) {
             throw new ApiException(notFound(arn));

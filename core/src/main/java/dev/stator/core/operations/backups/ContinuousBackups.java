@@ -1,9 +1,7 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
-import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -23,12 +21,12 @@ public final class ContinuousBackups {
 
     public static void describe(
             DescribeContinuousBackupsRequest request, OperationContext context) {
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
         ask(name, new AdminRequest.DescribeRecovery(context.accountId(), name), false, context);
     }
 
     public static void update(UpdateContinuousBackupsRequest request, OperationContext context) {
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
         ask(
                 name,
                 new AdminRequest.ChangeRecovery(context.accountId(), name, request.periodDays()),

@@ -1,6 +1,5 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.CancelJobRequest;
 import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;

@@ -1,10 +1,8 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.RestoreArchivedTableRequest;
-import dev.stator.core.operations.api.RestoreClusterRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
-import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
@@ -14,18 +12,41 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
+import java.util.List;
 
 /**
  * Begins restores (API reference, RestoreTableToPointInTime). The router checks the overrides
  * against the source; auto-admin checks the moment and the target's name.
  */
 public final class RestoreOperations {
+    /**
+     * A restore needs their actions on its target (developer guide, "Using IAM with backup and
+     * restore").
+     */
+    private static final List<Operation> ON_TARGET =
+            List.of(
+                    Operation.GET_ITEM,
+                    Operation.PUT_ITEM,
+                    Operation.UPDATE_ITEM,
+                    Operation.DELETE_ITEM,
+                    Operation.QUERY,
+                    Operation.SCAN,
+                    Operation.BATCH_WRITE_ITEM);
+
     private RestoreOperations() {}
+
+    static void bindTarget(String tableName, OperationContext context) {
+        for (Operation operation : ON_TARGET) {
+            context.bind(operation.action(), TableReference.named(tableName));
+        }
+    }
 
     public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {
         TableReference table = TableReference.parse(request.source());
+        context.bind(table);
+        bindTarget(request.targetTableName(), context);
         table.checkRestore(context, request.overrides());
-        String name = ControlPlane.tableName(context, table.name());
+        String name = table.name();
         // The service does not repeat an ARN.
         String notFound =
                 request.source().equals(name) ? "Table not found: " + name : "Table not found";

@@ -1,12 +1,9 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.DescribeTransferRequest;
-import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
-import dev.stator.core.operations.api.ImportTableRequest;
-import dev.stator.core.operations.api.ListTransfersRequest;
 import dev.stator.core.operations.api.ListTransfersResponse;
 import dev.stator.core.operations.api.TransferResponse;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
@@ -55,7 +52,7 @@ public final class TransferOperations {
     private TransferOperations() {}
 
     public static void export(ExportTableToPointInTimeRequest request, OperationContext context) {
-        String name = ControlPlane.tableName(context, request.tableArn());
+        String name = ControlPlane.bindTable(context, request.tableArn());
         check(request.spec());
         if (Utf8.length(request.spec().path().folder()) > EXPORT_PREFIX_BYTES_MAX) {
             throw Refusal.invalid(
@@ -122,12 +119,14 @@ public final class TransferOperations {
     public static void describe(DescribeTransferRequest request, OperationContext context) {
         boolean isExport = request.kind() == Kind.EXPORT;
         String arn = request.arn();
-        String part = partOf(request.kind());
-        int at = arn.lastIndexOf(part);
+        int at = arn.lastIndexOf(resourceOf(request.kind()).infix());
         if (!arn.startsWith("arn:") || at < 0) {
             throw ApiException.validation(isExport ? "Invalid Export ARN" : "Invalid Import ARN");
         }
         TableReference table = TableReference.parse(arn.substring(0, at));
+        IamResource.OfTable transfer =
+                IamResource.OfTable.in(arn, table, resourceOf(request.kind()));
+        context.bind(transfer);
         table.checkAccount(context);
         ApiError notFound =
                 isExport
@@ -139,7 +138,7 @@ public final class TransferOperations {
                         context.accountId(),
                         request.kind(),
                         Optional.of(table.name()),
-                        Optional.of(arn.substring(at + part.length())),
+                        Optional.of(transfer.name()),
                         Long.MAX_VALUE,
                         1),
                 context,
@@ -154,7 +153,10 @@ public final class TransferOperations {
 
     public static void list(ListTransfersRequest request, OperationContext context) {
         Optional<String> tableName =
-                request.tableArn().map(arn -> ControlPlane.tableName(context, arn));
+                request.tableArn().map(arn -> ControlPlane.bindTable(context, arn));
+        if (tableName.isEmpty()) {
+            context.bind(IamResource.Wildcard.ALL);
+        }
         long beforeId = request.nextToken().map(TransferOperations::idOf).orElse(Long.MAX_VALUE);
         ask(
                 new AdminRequest.ListTransfers(
@@ -192,8 +194,8 @@ public final class TransferOperations {
         return id;
     }
 
-    private static String partOf(Kind kind) {
-        return kind == Kind.EXPORT ? "/export/" : "/import/";
+    private static IamResource.Kind resourceOf(Kind kind) {
+        return kind == Kind.EXPORT ? IamResource.Kind.EXPORT : IamResource.Kind.IMPORT;
     }
 
     private static TransferResponse described(Transfer transfer, OperationContext context) {
@@ -201,7 +203,7 @@ public final class TransferOperations {
         String tableArn = TableReference.arn(context.region(), table.accountId(), table.name());
         return new TransferResponse(
                 transfer,
-                tableArn + partOf(transfer.spec().kind()) + transfer.name(),
+                tableArn + resourceOf(transfer.spec().kind()).infix() + transfer.name(),
                 TableDescriptions.at(context).describe(table, TableContents.NONE));
     }
 

@@ -2,6 +2,8 @@ package dev.stator.core.operations.context;
 
 import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
@@ -67,8 +69,18 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
-    public String operationName() {
-        return batch.operationName();
+    public Operation operation() {
+        return batch.operation();
+    }
+
+    @Override
+    public void bind(IamResource resource) {
+        batch.bind(resource);
+    }
+
+    @Override
+    public void bind(IamAction action, IamResource resource) {
+        batch.bind(action, resource);
     }
 
     @Override

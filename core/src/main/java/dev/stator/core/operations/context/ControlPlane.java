@@ -50,9 +50,12 @@ public final class ControlPlane {
                 });
     }
 
-    /** The name of a table that a request may ask the control plane about. */
-    public static String tableName(OperationContext context, String given) {
+    /**
+     * Binds a table that is given by name or ARN, and returns its name if the caller can reach it.
+     */
+    public static String bindTable(OperationContext context, String given) {
         TableReference reference = TableReference.parse(given);
+        context.bind(reference);
         reference.checkControl(context);
         return reference.name();
     }

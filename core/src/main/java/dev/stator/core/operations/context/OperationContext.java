@@ -2,6 +2,8 @@ package dev.stator.core.operations.context;
 
 import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteOutcome;
@@ -40,8 +42,18 @@ public interface OperationContext {
     /** Whether the answer to a write tells its units in the indexes; not below feature level 9. */
     boolean leadersCountIndexes();
 
-    /** The name of the operation in the API reference. */
-    String operationName();
+    Operation operation();
+
+    /** Binds a resource with the action of the operation's row. */
+    void bind(IamResource resource);
+
+    /**
+     * Declares that the request performs an action on a resource, and has that authorised. An
+     * operation binds a table before it looks it up, and all its resources before its first call.
+     *
+     * @throws dev.stator.model.error.ApiException if the caller may not do it
+     */
+    void bind(IamAction action, IamResource resource);
 
     /** The region that the caller speaks to, as ARNs name it. */
     String region();

@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableName;
+import java.util.Optional;
 
 /**
  * How a request names a table: by name, or by ARN (API reference, TableArn).
@@ -13,7 +14,8 @@ import dev.stator.model.table.TableName;
  * @param accountId the account that an ARN names; empty for a name
  * @param name the name of the table
  */
-public record TableReference(String given, String region, String accountId, String name) {
+public record TableReference(String given, String region, String accountId, String name)
+        implements IamResource {
     private static final String ARN = "arn:";
     private static final String RESOURCE = "table/";
     private static final int ARN_PARTS = 6;
@@ -24,9 +26,14 @@ public record TableReference(String given, String region, String accountId, Stri
     private static final int RESOURCE_PART = 5;
     private static final int MIN_NAME_LENGTH = 3;
 
+    /** A table of the caller, where the API takes no ARN. */
+    public static TableReference named(String name) {
+        return new TableReference(name, "", "", name);
+    }
+
     public static TableReference parse(String given) {
         if (!given.startsWith(ARN)) {
-            return new TableReference(given, "", "", given);
+            return named(given);
         }
         String[] parts = split(given);
         if (parts[PARTITION].isEmpty()
@@ -52,6 +59,16 @@ public record TableReference(String given, String region, String accountId, Stri
         return new TableReference(given, parts[REGION], parts[ACCOUNT], name);
     }
 
+    @Override
+    public String toArn(String region, String callerAccountId) {
+        return arn(region, accountId.isEmpty() ? callerAccountId : accountId, name);
+    }
+
+    /** Returns the index where a request names one, and else the table. */
+    public IamResource orIndex(Optional<String> indexName) {
+        return indexName.isPresent() ? new OfTable(this, Kind.INDEX, indexName.get()) : this;
+    }
+
     public static String arn(String region, String accountId, String name) {
         return arn("dynamodb", region) + ":" + accountId + ":" + RESOURCE + name;
     }
@@ -61,13 +78,18 @@ public record TableReference(String given, String region, String accountId, Stri
      * partitions of their own (AWS General Reference, "Amazon Resource Names").
      */
     public static String arn(String service, String region) {
+        return arnPrefix(service, region) + region;
+    }
+
+    /** What precedes the region in an ARN. */
+    static String arnPrefix(String service, String region) {
         String partition = "aws";
         if (region.startsWith("cn-")) {
             partition = "aws-cn";
         } else if (region.startsWith("us-gov-")) {
             partition = "aws-us-gov";
         }
-        return ARN + partition + ":" + service + ":" + region;
+        return ARN + partition + ":" + service + ":";
     }
 
     /**
@@ -84,7 +106,7 @@ public record TableReference(String given, String region, String accountId, Stri
     }
 
     /** The same for requests about the table. */
-    void checkControl(OperationContext context) {
+    public void checkControl(OperationContext context) {
         checkRegion(context);
         checkAccount(context);
     }
@@ -116,13 +138,13 @@ public record TableReference(String given, String region, String accountId, Stri
         }
     }
 
-    private boolean isOfOtherAccount(OperationContext context) {
+    boolean isOfOtherAccount(OperationContext context) {
         return !accountId.isEmpty() && !accountId.equals(context.accountId());
     }
 
     /** Tables have no policies yet, which alone could let another account in. */
     private String denied(OperationContext context) {
-        String action = "dynamodb:" + context.operationName();
+        String action = "dynamodb:" + context.operation().wireName();
         return "User: arn:aws:iam::%s:root is not authorized to perform: %s on resource: %s because no resource-based policy allows the %s action"
                 .formatted(context.accountId(), action, given, action);
     }

@@ -1,6 +1,5 @@
 package dev.stator.core.operations.items;
 
-import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.KeysAndAttributes;
 import dev.stator.core.operations.capacity.CapacityReport;
@@ -88,6 +87,7 @@ public final class BatchGetItemOperation {
     public static void start(BatchGetItemRequest request, OperationContext context) {
         BatchGetItemOperation operation = new BatchGetItemOperation(request, context);
         operation.check();
+        operation.tables.forEach(table -> context.bind(table.reference));
         operation.findTables(0);
     }
 

@@ -1,7 +1,6 @@
 package dev.stator.core.operations.items;
 
 import dev.stator.core.metering.Charge;
-import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.ItemCollectionMetrics;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
@@ -119,6 +118,7 @@ public final class BatchWriteItemOperation {
     public static void start(BatchWriteItemRequest request, OperationContext context) {
         BatchWriteItemOperation operation = new BatchWriteItemOperation(request, context);
         operation.check();
+        operation.tables.forEach(table -> context.bind(table.reference));
         operation.findTables(0);
     }
 

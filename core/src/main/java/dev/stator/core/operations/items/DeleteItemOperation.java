@@ -1,6 +1,5 @@
 package dev.stator.core.operations.items;
 
-import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.DeleteItemResponse;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.context.OperationContext;
@@ -20,6 +19,7 @@ public final class DeleteItemOperation {
     public static void start(DeleteItemRequest request, OperationContext context) {
         Optional<Condition> condition = ItemWrite.readAsked(() -> condition(request));
         TableReference reference = TableReference.parse(request.tableName());
+        context.bind(reference);
         TableLookup.find(
                 context, reference, table -> delete(request, condition, reference, table, context));
     }

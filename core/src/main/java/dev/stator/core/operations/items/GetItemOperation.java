@@ -1,6 +1,5 @@
 package dev.stator.core.operations.items;
 
-import dev.stator.core.operations.api.GetItemRequest;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.context.OperationContext;
@@ -35,6 +34,7 @@ public final class GetItemOperation {
 
     public static void start(GetItemRequest request, OperationContext context) {
         GetItemOperation operation = new GetItemOperation(request, context);
+        context.bind(operation.reference);
         TableLookup.find(context, operation.reference, operation::get);
     }
 

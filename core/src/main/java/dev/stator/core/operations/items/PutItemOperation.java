@@ -1,6 +1,5 @@
 package dev.stator.core.operations.items;
 
-import dev.stator.core.operations.api.PutItemRequest;
 import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.context.OperationContext;
@@ -24,6 +23,7 @@ public final class PutItemOperation {
         Optional<Condition> condition = ItemWrite.readAsked(() -> condition(request));
         ValueRules.checkSize(request.item());
         TableReference reference = TableReference.parse(request.tableName());
+        context.bind(reference);
         TableLookup.find(
                 context, reference, table -> put(request, condition, reference, table, context));
     }

@@ -1,7 +1,6 @@
 package dev.stator.core.operations.items;
 
 import dev.stator.core.operations.api.ItemUpdate;
-import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableLookup;
@@ -69,6 +68,7 @@ public final class UpdateItemOperation {
 
     public static void start(UpdateItemRequest request, OperationContext context) {
         UpdateItemOperation operation = new UpdateItemOperation(request, context);
+        context.bind(operation.reference);
         TableLookup.find(context, operation.reference, operation::update);
     }
 

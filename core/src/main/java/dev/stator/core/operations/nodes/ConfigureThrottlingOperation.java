@@ -1,6 +1,5 @@
 package dev.stator.core.operations.nodes;
 
-import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;

@@ -3,7 +3,6 @@ package dev.stator.core.operations.nodes;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.metering.Readings;
 import dev.stator.core.operations.api.CapacityResponse;
-import dev.stator.core.operations.api.DescribeCapacityRequest;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.wire.AdminMessage.AdminRequest;

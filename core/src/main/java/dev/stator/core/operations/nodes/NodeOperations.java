@@ -1,16 +1,8 @@
 package dev.stator.core.operations.nodes;
 
-import dev.stator.core.operations.api.DescribeHeatRequest;
-import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.HeatResponse;
-import dev.stator.core.operations.api.ListGroupsRequest;
-import dev.stator.core.operations.api.ListNodesRequest;
-import dev.stator.core.operations.api.ListPartitionsRequest;
-import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.PartitionsResponse;
-import dev.stator.core.operations.api.RemoveNodeRequest;
-import dev.stator.core.operations.api.ReplaceNodeRequest;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;

@@ -6,7 +6,6 @@ import dev.stator.core.availability.HistoryQuery;
 import dev.stator.core.availability.Subject;
 import dev.stator.core.operations.api.AlarmsResponse;
 import dev.stator.core.operations.api.AvailabilityResponse;
-import dev.stator.core.operations.api.DescribeAvailabilityRequest;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.wire.AdminMessage.AdminRequest;

@@ -1,7 +1,6 @@
 package dev.stator.core.operations.queries;
 
 import dev.stator.core.operations.api.QueryKeyCondition;
-import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.capacity.CapacityReport;
@@ -71,6 +70,7 @@ public final class QueryOperation {
 
     public static void start(QueryRequest request, OperationContext context) {
         QueryOperation operation = new QueryOperation(request, context);
+        context.bind(operation.reference.orIndex(request.read().indexName()));
         TableLookup.find(context, operation.reference, operation::query);
     }
 

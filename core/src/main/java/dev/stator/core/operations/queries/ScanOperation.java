@@ -1,7 +1,6 @@
 package dev.stator.core.operations.queries;
 
 import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.context.OperationContext;
@@ -59,6 +58,7 @@ public final class ScanOperation {
 
     public static void start(ScanRequest request, OperationContext context) {
         ScanOperation operation = new ScanOperation(request, context);
+        context.bind(operation.reference.orIndex(request.read().indexName()));
         TableLookup.find(context, operation.reference, operation::scan);
     }
 

@@ -1,6 +1,5 @@
 package dev.stator.core.operations.statements;
 
-import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.ConsumedCapacity;
 import dev.stator.core.operations.api.StatementText;
@@ -110,7 +109,7 @@ public final class BatchExecuteStatementOperation {
     private ApiException needsKey() {
         return ApiException.validation(
                 "Select statements within "
-                        + context.operationName()
+                        + context.operation().wireName()
                         + " must specify the primary key in the where clause.");
     }
 

@@ -1,6 +1,5 @@
 package dev.stator.core.operations.statements;
 
-import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.StatementText;
 import dev.stator.core.operations.context.OperationContext;

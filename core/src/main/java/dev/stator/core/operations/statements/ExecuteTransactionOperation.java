@@ -1,6 +1,5 @@
 package dev.stator.core.operations.statements;
 
-import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.ExecuteTransactionResponse;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.StatementText;
@@ -71,6 +70,9 @@ public final class ExecuteTransactionOperation {
     public static void start(ExecuteTransactionRequest request, OperationContext context) {
         ExecuteTransactionOperation operation = new ExecuteTransactionOperation(request, context);
         operation.check();
+        for (Element element : operation.elements) {
+            StatementActions.bindSource(element.statement, context);
+        }
         operation.findTables(0);
     }
 

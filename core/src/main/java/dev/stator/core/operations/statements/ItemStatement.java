@@ -122,7 +122,7 @@ final class ItemStatement {
         if (statement instanceof BoundStatement.Insert(var _, Item item)) {
             ValueRules.checkSize(item);
         }
-        TableReference reference = TableReference.parse(statement.source().table());
+        TableReference reference = StatementActions.bindSource(statement, context);
         TableLookup.find(
                 context, reference, table -> then.accept(ofWrite(statement, reference, table)));
     }

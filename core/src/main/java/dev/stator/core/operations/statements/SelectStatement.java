@@ -76,7 +76,7 @@ final class SelectStatement {
             boolean consistentRead,
             OperationContext context,
             Consumer<SelectStatement> then) {
-        TableReference reference = TableReference.parse(select.source().table());
+        TableReference reference = StatementActions.bindSource(select, context);
         TableLookup.find(
                 context,
                 reference,

@@ -1,10 +1,10 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeStreamResponse;
 import dev.stator.core.operations.api.StreamDescription;
 import dev.stator.core.operations.api.StreamDescription.Shard;
 import dev.stator.core.operations.api.StreamDescription.Status;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.tables.TableDescriptions;
@@ -31,6 +31,7 @@ public final class DescribeStreamOperation {
         this.request = request;
         this.context = context;
         name = StreamArns.parse(request.streamArn(), context);
+        context.bind(IamResource.of(name));
     }
 
     public static void start(DescribeStreamRequest request, OperationContext context) {

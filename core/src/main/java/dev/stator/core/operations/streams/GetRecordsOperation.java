@@ -1,8 +1,8 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
@@ -49,6 +49,7 @@ public final class GetRecordsOperation {
         this.request = request;
         this.context = context;
         iterator = StreamShardIterator.decode(request.shardIterator());
+        context.bind(IamResource.of(iterator.stream()));
     }
 
     /** What the records are made by. */

@@ -1,8 +1,8 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
@@ -40,6 +40,7 @@ public final class GetShardIteratorOperation {
         this.request = request;
         this.context = context;
         name = StreamArns.parse(request.streamArn(), context);
+        context.bind(IamResource.of(name));
     }
 
     /** The shard that the request names. */

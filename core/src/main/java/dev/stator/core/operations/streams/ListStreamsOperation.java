@@ -1,8 +1,8 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -26,6 +26,7 @@ public final class ListStreamsOperation {
                     "Limit cannot be greater than the maximum allowed size: "
                             + ListStreamsRequest.MAX_LIMIT);
         }
+        context.bind(IamResource.Wildcard.ALL);
         Optional<StreamName> startAfter =
                 request.exclusiveStartStreamArn().map(arn -> StreamArns.parse(arn, context));
         context.callAdmin(

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.streams;
 
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.StreamName;
@@ -7,15 +8,13 @@ import dev.stator.model.error.ApiException;
 
 /** The ARNs of streams: that of the table, and the label of the stream. */
 final class StreamArns {
-    private static final String STREAM = "/stream/";
+    private static final String STREAM = IamResource.Kind.STREAM.infix();
 
     private StreamArns() {}
 
     /** As the caller's region and account have it. */
     static String of(StreamName stream, OperationContext context) {
-        return TableReference.arn(context.region(), context.accountId(), stream.tableName())
-                + STREAM
-                + stream.label();
+        return IamResource.of(stream).toArn(context.region(), context.accountId());
     }
 
     /**

@@ -1,11 +1,11 @@
 package dev.stator.core.operations.tables;
 
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
@@ -13,6 +13,7 @@ import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
@@ -59,7 +60,7 @@ public final class CreateTableOperation {
         new CreateTableOperation(request, context).start();
     }
 
-    /** Checks a request, and returns the table that it asks for. */
+    /** Checks a request, binds the table that it asks for, and returns that table. */
     public static TableDescriptor wanted(CreateTableRequest request, OperationContext context) {
         return new CreateTableOperation(request, context).wanted();
     }
@@ -68,7 +69,13 @@ public final class CreateTableOperation {
         if (!request.otherMembers().isEmpty()) {
             throw Refusal.unsupported(request.otherMembers().getFirst());
         }
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
+        if (request.tags().filter(given -> !given.isEmpty()).isPresent()) {
+            context.bind(Operation.TAG_RESOURCE.action(), TableReference.named(name));
+        }
+        if (request.resourcePolicy().isPresent()) {
+            context.bind(Operation.PUT_RESOURCE_POLICY.action(), TableReference.named(name));
+        }
         Throughput throughput = ThroughputRules.ofNewTable(mode, request.throughput());
         checkSchema();
         checkOptions();

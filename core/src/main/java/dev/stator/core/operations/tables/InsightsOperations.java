@@ -3,12 +3,11 @@ package dev.stator.core.operations.tables;
 import dev.stator.core.operations.api.ContributorInsightsResponse;
 import dev.stator.core.operations.api.ContributorInsightsResponse.Details;
 import dev.stator.core.operations.api.ContributorInsightsResponse.Status;
-import dev.stator.core.operations.api.DescribeContributorInsightsRequest;
-import dev.stator.core.operations.api.ListContributorInsightsRequest;
 import dev.stator.core.operations.api.ListContributorInsightsResponse;
-import dev.stator.core.operations.api.UpdateContributorInsightsRequest;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.InsightsSummary;
@@ -33,14 +32,22 @@ public final class InsightsOperations {
             DescribeContributorInsightsRequest request, OperationContext context) {
         find(
                 context,
-                request.tableName(),
+                bind(context, request.tableName(), request.indexName()),
                 table -> context.answer(described(table, request.indexName())));
     }
 
+    private static TableReference bind(
+            OperationContext context, String given, Optional<String> indexName) {
+        TableReference table = TableReference.parse(given);
+        context.bind(table.orIndex(indexName));
+        return table;
+    }
+
     private static void find(
-            OperationContext context, String given, Consumer<TableDescriptor> then) {
-        String name = ControlPlane.tableName(context, given);
-        ControlPlane.call(context, new AdminRequest.DescribeTable(context.accountId(), name), then);
+            OperationContext context, TableReference table, Consumer<TableDescriptor> then) {
+        table.checkControl(context);
+        ControlPlane.call(
+                context, new AdminRequest.DescribeTable(context.accountId(), table.name()), then);
     }
 
     private static ContributorInsightsResponse described(
@@ -101,7 +108,7 @@ public final class InsightsOperations {
     public static void update(UpdateContributorInsightsRequest request, OperationContext context) {
         find(
                 context,
-                request.tableName(),
+                bind(context, request.tableName(), request.indexName()),
                 table -> {
                     ContributorInsightsResponse present = described(table, request.indexName());
                     if (request.mode().isEmpty() && present.mode().isEmpty()) {
@@ -145,12 +152,13 @@ public final class InsightsOperations {
     }
 
     public static void list(ListContributorInsightsRequest request, OperationContext context) {
+        context.bind(IamResource.Wildcard.ALL);
         String after = request.nextToken().orElse("");
         int limit = request.maxResults();
         if (request.tableName().isPresent()) {
             find(
                     context,
-                    request.tableName().get(),
+                    TableReference.parse(request.tableName().get()),
                     table -> answer(InsightsSummary.page(Stream.of(table), after, limit), context));
         } else {
             context.callAdmin(

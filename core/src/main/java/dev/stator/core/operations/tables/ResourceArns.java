@@ -1,5 +1,7 @@
 package dev.stator.core.operations.tables;
 
+import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.StreamName;
@@ -14,12 +16,20 @@ final class ResourceArns {
     private static final String SERVICE = ":dynamodb:";
     private static final String TABLE = ":table/";
 
-    private static final String STREAM = "/stream/";
+    private static final String STREAM = IamResource.Kind.STREAM.infix();
 
     private ResourceArns() {}
 
     /** A table, or one of its streams. */
-    record Resource(TableReference table, Optional<StreamName> stream) {}
+    record Resource(TableReference table, Optional<StreamName> stream) {
+        void bind(OperationContext context) {
+            context.bind(
+                    stream.isPresent()
+                            ? new IamResource.OfTable(
+                                    table, IamResource.Kind.STREAM, stream.get().label())
+                            : table);
+        }
+    }
 
     static Resource parse(String arn) {
         if (!arn.startsWith("arn:")) {

@@ -20,10 +20,12 @@ final class ResourcePolicies {
     private ResourcePolicies() {}
 
     /**
-     * Returns the table or stream that a request is about. Only its owner may know of the policy.
+     * Binds and returns the table or stream that a request is about. Only its owner may know of the
+     * policy.
      */
     static Resource resource(String resourceArn, OperationContext context) {
         Resource resource = ResourceArns.parse(resourceArn);
+        resource.bind(context);
         TableReference reference = resource.table();
         if (!reference.isOfRegion(context)) {
             throw Refusal.invalid("Invalid resource Arn: " + resourceArn);

@@ -18,11 +18,12 @@ final class ResourceTags {
     private final String arn;
     private final Resource resource;
 
-    /** Refuses an ARN that names nothing within the caller's reach. */
+    /** Binds the resource, and refuses an ARN that names nothing within the caller's reach. */
     ResourceTags(OperationContext context, String arn) {
         this.context = context;
         this.arn = arn;
         resource = ResourceArns.parse(arn);
+        resource.bind(context);
         resource.table().checkAccount(context);
         if (!resource.table().isOfRegion(context)) {
             throw ResourceArns.malformed(arn);

@@ -7,7 +7,6 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.context.ControlPlane;
@@ -76,7 +75,7 @@ public final class UpdateTableOperation {
         }
         UpdateTableOperation operation = new UpdateTableOperation(request, context);
         TableChange change = operation.change();
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
         if (change instanceof TableChange.StreamSetting && request.billingMode().isPresent()) {
             ControlPlane.call(
                     context,
@@ -116,7 +115,7 @@ public final class UpdateTableOperation {
             throw notAlone("Replica modification");
         }
         ReplicaRules.check(request.replicaUpdates());
-        String name = ControlPlane.tableName(context, request.tableName());
+        String name = ControlPlane.bindTable(context, request.tableName());
         ControlPlane.call(
                 context,
                 new AdminRequest.DescribeTable(context.accountId(), name),

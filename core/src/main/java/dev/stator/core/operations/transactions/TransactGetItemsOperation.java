@@ -1,7 +1,7 @@
 package dev.stator.core.operations.transactions;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.TransactGetItem;
-import dev.stator.core.operations.api.TransactGetItemsRequest;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
@@ -36,6 +36,9 @@ public final class TransactGetItemsOperation {
         TransactGetItemsOperation operation = new TransactGetItemsOperation(request, context);
         for (TransactGetItem item : request.transactItems()) {
             operation.elements.add(check(item));
+        }
+        for (Element element : operation.elements) {
+            context.bind(Operation.GET_ITEM.action(), element.reference());
         }
         TransactedTables.find(
                 context,

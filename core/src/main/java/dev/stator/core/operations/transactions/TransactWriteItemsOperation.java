@@ -1,8 +1,9 @@
 package dev.stator.core.operations.transactions;
 
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.TransactWriteItem;
-import dev.stator.core.operations.api.TransactWriteItemsRequest;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;
 import dev.stator.core.operations.api.TransactedChange;
 import dev.stator.core.operations.context.OperationContext;
@@ -56,6 +57,15 @@ public final class TransactWriteItemsOperation {
             TableReference reference,
             Optional<UpdateExpression> update,
             Optional<Condition> condition) {
+        IamAction iamAction() {
+            return switch (action.change()) {
+                case TransactedChange.ConditionCheck _ -> IamAction.CONDITION_CHECK_ITEM;
+                case TransactedChange.Put _ -> Operation.PUT_ITEM.action();
+                case TransactedChange.Delete _ -> Operation.DELETE_ITEM.action();
+                case TransactedChange.Update _ -> Operation.UPDATE_ITEM.action();
+            };
+        }
+
         /** Holds the key attributes, perhaps among others. */
         Item keyed() {
             return switch (action.change()) {
@@ -71,6 +81,9 @@ public final class TransactWriteItemsOperation {
         TransactWriteItemsOperation operation = new TransactWriteItemsOperation(request, context);
         for (TransactWriteItem item : request.transactItems()) {
             operation.elements.add(check(item));
+        }
+        for (Element element : operation.elements) {
+            context.bind(element.iamAction(), element.reference());
         }
         TransactedTables.find(
                 context,

@@ -1,0 +1,33 @@
+package dev.stator.core.operations.api;
+
+/**
+ * What a policy allows or denies. The constants are the actions that no operation is named after.
+ *
+ * @param name with the prefix of its service, such as {@code dynamodb:GetItem}
+ */
+public record IamAction(String name) {
+    /**
+     * Marks an operation that has no action of its own: each of its statements or members is
+     * authorised by itself (developer guide, "Using IAM with DynamoDB transactions" and "IAM
+     * security policies with PartiQL").
+     */
+    public static final IamAction OF_MEMBERS = new IamAction("");
+
+    public static final IamAction CONDITION_CHECK_ITEM = dynamodb("ConditionCheckItem");
+    public static final IamAction PARTIQL_SELECT = dynamodb("PartiQLSelect");
+    public static final IamAction PARTIQL_INSERT = dynamodb("PartiQLInsert");
+    public static final IamAction PARTIQL_UPDATE = dynamodb("PartiQLUpdate");
+    public static final IamAction PARTIQL_DELETE = dynamodb("PartiQLDelete");
+
+    public boolean isOfMembers() {
+        return name.isEmpty();
+    }
+
+    static IamAction dynamodb(String name) {
+        return new IamAction("dynamodb:" + name);
+    }
+
+    static IamAction stator(String name) {
+        return new IamAction("stator:" + name);
+    }
+}

@@ -1,0 +1,169 @@
+package dev.stator.core.operations.context;
+
+import dev.stator.core.operations.api.IamAction;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.replication.Invariants;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the resources that a request has bound and the tables that it has found, and checks each of
+ * its calls against them. A call that no binding covers is a mistake of the operation: it violates
+ * an invariant, and is not sent.
+ *
+ * <p>It is the base of a router's context, so that a request with one table allocates nothing here.
+ */
+public abstract class BindingContext implements OperationContext {
+    private @Nullable IamResource firstBound;
+    private List<IamResource> moreBound = List.of();
+
+    private @Nullable TableDescriptor firstFound;
+    private List<TableDescriptor> moreFound = List.of();
+
+    /** Throws an {@code ApiException} if the caller may not perform the action on the resource. */
+    protected abstract void authorize(IamAction action, IamResource resource);
+
+    @Override
+    public final void bind(IamResource resource) {
+        bind(operation().action(), resource);
+    }
+
+    @Override
+    public final void bind(IamAction action, IamResource resource) {
+        Invariants.check(!action.isOfMembers(), "a member has an action", operation(), resource);
+        authorize(action, resource);
+        TableReference table = tableOf(resource);
+        if (table != null && table.isOfOtherAccount(this)) {
+            return; // Calls name the caller's own tables, and this is none of them.
+        }
+        if (firstBound == null) {
+            firstBound = resource;
+        } else if (!firstBound.equals(resource) && !moreBound.contains(resource)) {
+            moreBound = Stream.concat(moreBound.stream(), Stream.of(resource)).toList();
+        }
+    }
+
+    /** Checks a question about a table's metadata. Any resource of the table covers it. */
+    protected final void checkLookup(String tableName) {
+        check(
+                (firstBound != null && isOf(firstBound, tableName))
+                        || isBound(each -> isOf(each, tableName)),
+                tableName);
+    }
+
+    /** Checks a call about single items. Only the table itself covers it. */
+    protected final void checkItemCall(TableDescriptor table) {
+        // The look-up has compared the name of a table that was found.
+        boolean isSoleTable =
+                firstBound instanceof TableReference
+                        && moreBound.isEmpty()
+                        && firstFound != null
+                        && firstFound.id().equals(table.id());
+        check(
+                isSoleTable
+                        || isBound(
+                                each -> each instanceof TableReference && isOf(each, table.name())),
+                table.name());
+    }
+
+    /** Checks the read of a range. The table or one of its indexes covers it. */
+    protected final void checkRangeCall(TableDescriptor table) {
+        check(
+                isBound(each ->
+                        isOf(each, table.name())
+                                && (each instanceof TableReference
+                                        || is(each, IamResource.Kind.INDEX))),
+                table.name());
+    }
+
+    protected final void checkStreamCall() {
+        check(isBound(each -> is(each, IamResource.Kind.STREAM)), "a stream");
+    }
+
+    /**
+     * Checks a request to auto-admin. A wildcard covers all that an operator asks, and what a
+     * client only reads.
+     */
+    protected final void checkAdminCall(AdminRequest request) {
+        check(firstBound != null, "auto-admin");
+        boolean mayBeWildcard =
+                operation().isForOperators() || request instanceof AdminRequest.ReadOnly;
+        if (!mayBeWildcard || !isBound(each -> each instanceof IamResource.Wildcard)) {
+            tableNamesIn(request).forEach(this::checkLookup);
+        }
+    }
+
+    private static List<String> tableNamesIn(AdminRequest request) {
+        return switch (request) {
+            case AdminRequest.CreateTable create -> List.of(create.table().name());
+            case AdminRequest.DescribeTable describe -> List.of(describe.tableName());
+            case AdminRequest.UpdateTable update -> List.of(update.tableName());
+            case AdminRequest.DeleteTable delete -> List.of(delete.tableName());
+            case AdminRequest.DescribePolicy describe -> List.of(describe.tableName());
+            case AdminRequest.ChangePolicy change -> List.of(change.tableName());
+            case AdminRequest.DescribeStream describe -> List.of(describe.stream().tableName());
+            case AdminRequest.DescribeStreamShards shards -> List.of(shards.stream().tableName());
+            case AdminRequest.AboutStreamResource about -> List.of(about.stream().tableName());
+            case AdminRequest.DescribeRecovery describe -> List.of(describe.tableName());
+            case AdminRequest.ChangeRecovery change -> List.of(change.tableName());
+            case AdminRequest.RestoreTable restore ->
+                    List.of(restore.source().name(), restore.target().name());
+            case AdminRequest.CreateBackup create -> List.of(create.tableName());
+            case AdminRequest.DescribeBackup describe -> List.of(describe.key().tableName());
+            case AdminRequest.DeleteBackup delete -> List.of(delete.key().tableName());
+            case AdminRequest.RestoreBackup restore ->
+                    List.of(restore.key().tableName(), restore.target().name());
+            case AdminRequest.StartTransfer start -> List.of(start.table().name());
+            case AdminRequest.ListTransfers list -> list.tableName().stream().toList();
+            default -> List.of();
+        };
+    }
+
+    private void check(boolean isBound, String called) {
+        Invariants.check(isBound, "a binding precedes each call", operation(), called);
+    }
+
+    private boolean isBound(Predicate<IamResource> covers) {
+        return firstBound != null
+                && (covers.test(firstBound) || moreBound.stream().anyMatch(covers));
+    }
+
+    private static boolean is(IamResource resource, IamResource.Kind kind) {
+        return resource instanceof IamResource.OfTable part && part.kind() == kind;
+    }
+
+    private static boolean isOf(IamResource resource, String tableName) {
+        TableReference table = tableOf(resource);
+        return table != null && table.name().equals(tableName);
+    }
+
+    private static @Nullable TableReference tableOf(IamResource resource) {
+        return switch (resource) {
+            case TableReference table -> table;
+            case IamResource.OfTable part -> part.table();
+            case IamResource.GlobalTable _, IamResource.Wildcard _ -> null;
+        };
+    }
+
+    /** Notes the result of a look-up that {@link #checkLookup} has passed. */
+    protected final void noteFound(TableDescriptor table) {
+        if (firstFound == null) {
+            firstFound = table;
+        } else if (!firstFound.id().equals(table.id())
+                && moreFound.stream().noneMatch(known -> known.id().equals(table.id()))) {
+            moreFound = Stream.concat(moreFound.stream(), Stream.of(table)).toList();
+        }
+    }
+
+    protected final int foundCount() {
+        return firstFound == null ? 0 : 1 + moreFound.size();
+    }
+
+    protected final TableDescriptor found(int number) {
+        return number == 0 ? Objects.requireNonNull(firstFound) : moreFound.get(number - 1);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.stator.core.operations.context;
+
+import dev.stator.core.wire.StreamName;
+
+/**
+ * What a policy is about (Service Authorization Reference, the resource types of DynamoDB). A table
+ * is its {@link TableReference}.
+ */
+public sealed interface IamResource
+        permits TableReference, IamResource.OfTable, IamResource.GlobalTable, IamResource.Wildcard {
+    /**
+     * Returns the ARN that a policy has to match. The region of a request's own ARN is left out of
+     * it, since several regions can name one table of this cluster.
+     *
+     * @param callerAccountId owns the resource unless the request has named another account
+     */
+    String toArn(String region, String callerAccountId);
+
+    static IamResource of(StreamName stream) {
+        return new OfTable(TableReference.named(stream.tableName()), Kind.STREAM, stream.label());
+    }
+
+    /** The types of resource whose ARN continues that of a table. */
+    enum Kind {
+        INDEX("/index/"),
+        STREAM("/stream/"),
+        BACKUP("/backup/"),
+        EXPORT("/export/"),
+        IMPORT("/import/");
+
+        private final String infix;
+
+        Kind(String infix) {
+            this.infix = infix;
+        }
+
+        /** What stands between the table's ARN and the resource's name. */
+        public String infix() {
+            return infix;
+        }
+    }
+
+    /** An index, stream, backup, export or import. A policy on the table does not cover it. */
+    record OfTable(TableReference table, Kind kind, String name) implements IamResource {
+        /** Returns the resource of an ARN that begins with that of the table, and the infix. */
+        public static OfTable in(String arn, TableReference table, Kind kind) {
+            return new OfTable(
+                    table, kind, arn.substring(table.given().length() + kind.infix().length()));
+        }
+
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return table.toArn(region, callerAccountId) + kind.infix() + name;
+        }
+    }
+
+    /** A global table of version 2017.11.29. Its ARN has no region. */
+    record GlobalTable(String name) implements IamResource {
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return TableReference.arnPrefix("dynamodb", region)
+                    + ":"
+                    + callerAccountId
+                    + ":global-table/"
+                    + name;
+        }
+    }
+
+    /** The resource of an action that is about no single one. */
+    enum Wildcard implements IamResource {
+        ALL,
+
+        /** That of ListTables. */
+        TABLES;
+
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return this == ALL ? "*" : TableReference.arn(region, callerAccountId, "*");
+        }
+    }
+}

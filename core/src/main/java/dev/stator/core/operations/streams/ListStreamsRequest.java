@@ -1,0 +1,29 @@
+package dev.stator.core.operations.streams;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.OperationContext;
+import java.util.Optional;
+
+/**
+ * Lists streams in the order of their tables' names.
+ *
+ * @param tableName of one table only, where it is given; no ARN
+ * @param limit streams per page at most
+ */
+public record ListStreamsRequest(
+        Optional<String> tableName, Optional<String> exclusiveStartStreamArn, int limit)
+        implements ApiRequest {
+    /** What is taken where the request names none, and the most that it may name. */
+    public static final int MAX_LIMIT = 100;
+
+    @Override
+    public Operation operation() {
+        return Operation.LIST_STREAMS;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        ListStreamsOperation.start(this, context);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.stator.core.operations.tables;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.context.OperationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the tags of a table or a stream, all on one page (API reference, ListTagsOfResource). */
+public record ListTagsOfResourceRequest(String resourceArn, Optional<String> nextToken)
+        implements ApiRequest {
+    /** A page of tags. */
+    public record Response(List<Tag> tags, Optional<String> nextToken) implements ApiResponse {
+        public Response {
+            tags = List.copyOf(tags);
+        }
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.LIST_TAGS_OF_RESOURCE;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        new ResourceTags(context, resourceArn)
+                .list(byKey -> {
+                    List<Tag> tags = new ArrayList<>();
+                    byKey.forEach((key, value) -> tags.add(new Tag(key, value)));
+                    context.answer(new Response(tags, Optional.empty()));
+                });
+    }
+}

@@ -1,0 +1,35 @@
+package dev.stator.core.operations.tables;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.TableChange;
+import dev.stator.model.error.ApiException;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Takes tags from a table or a stream (API reference, UntagResource). */
+public record UntagResourceRequest(String resourceArn, List<String> tagKeys) implements ApiRequest {
+    public UntagResourceRequest {
+        tagKeys = List.copyOf(tagKeys);
+    }
+
+    /** The answer to an UntagResource. It has no body. */
+    public record Response() implements ApiResponse {}
+
+    @Override
+    public Operation operation() {
+        return Operation.UNTAG_RESOURCE;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        if (tagKeys.isEmpty()) {
+            throw ApiException.validation("Atleast one Tag Key needs to be provided as Input.");
+        }
+        TagRules.checkKeys(tagKeys);
+        new ResourceTags(context, resourceArn)
+                .change(new TableChange.Tags(new LinkedHashMap<>(), tagKeys), new Response());
+    }
+}

@@ -1,0 +1,48 @@
+package dev.stator.core.operations.tables;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.AttributeDefinition;
+import dev.stator.core.operations.api.GlobalSecondaryIndexUpdate;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.ReplicaUpdate;
+import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.model.table.BillingMode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes the settings or the global secondary indexes of a table.
+ *
+ * @param attributeDefinitions what the new indexes need; not the whole set
+ * @param otherMembers members of the API that were given and that have no shape here, by name; the
+ *     operation refuses what it cannot do
+ */
+public record UpdateTableRequest(
+        String tableName,
+        Optional<List<AttributeDefinition>> attributeDefinitions,
+        Optional<BillingMode> billingMode,
+        ThroughputSettings throughput,
+        Optional<List<GlobalSecondaryIndexUpdate>> globalSecondaryIndexUpdates,
+        TableOptions options,
+        List<ReplicaUpdate> replicaUpdates,
+        List<String> otherMembers)
+        implements ApiRequest {
+    public UpdateTableRequest {
+        attributeDefinitions = attributeDefinitions.map(List::copyOf);
+        globalSecondaryIndexUpdates = globalSecondaryIndexUpdates.map(List::copyOf);
+        replicaUpdates = List.copyOf(replicaUpdates);
+        otherMembers = List.copyOf(otherMembers);
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.UPDATE_TABLE;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        UpdateTableOperation.start(this, context);
+    }
+}
