@@ -84,6 +84,8 @@
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
     <!-- The whole ./build runs the tests that only compute in Maven processes of their own. -->
     <computing.skip>false</computing.skip>
+    <!-- The files that Error Prone leaves out. A quick build names more. -->
+    <errorprone.excluded>.*/target/generated-sources/.*</errorprone.excluded>
     <!-- bin/soak runs these tests. -->
     <test.excludedTags>soak</test.excludedTags>
   </properties>
@@ -253,7 +255,7 @@
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <!-- Off: ArrayRecordComponent (records of bytes are compared by nobody), MissingSummary (names say enough where there is no
                  docstring), FutureReturnValueIgnored (Netty returns a future from every write and close; failures reach the channel). -->
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
