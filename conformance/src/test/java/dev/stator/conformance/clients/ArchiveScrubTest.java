@@ -5,14 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreWrite;
-import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,14 +23,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
 
     @Override
     Stator start() throws Exception {
-        return Stator.start(
-                directory,
-                new ArchiveSettings(
-                        Optional.of(new ArchiveLocation.Directory(archive)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()));
+        return Stator.start(directory, Settings.NONE.with(Setting.ARCHIVE, archive.toString()));
     }
 
     @Override

@@ -2,9 +2,7 @@ package dev.stator.conformance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.server.config.ConfigException;
-import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmbeddedFlags;
+import dev.stator.server.config.Setting;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,14 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Holds the manual against the program: flags, keys, variables and exit codes. */
 class ConfigurationPageTest {
@@ -62,19 +61,32 @@ class ConfigurationPageTest {
         return result.output();
     }
 
-    @Test
-    void thePageHasExactlyTheFlagsOfTheCommands() throws Exception {
-        for (String command : List.of("start", "node")) {
-            Set<String> documented = new TreeSet<>();
-            for (List<String> row : rows("## Settings")) {
-                if (row.getFirst().startsWith("`--") && row.get(2).contains(command)) {
-                    documented.add(row.getFirst().replace("`", "").split(" ", 2)[0]);
-                }
+    @ParameterizedTest
+    @EnumSource
+    void thePageHasExactlyTheSettingsOfACommand(Setting.Command command) throws IOException {
+        String name = command.name().toLowerCase(Locale.ROOT);
+        List<String> documented = new ArrayList<>();
+        for (List<String> row : rows("## Settings")) {
+            if (row.get(2).contains(name) && !VARIABLE.matcher(row.getFirst()).find()) {
+                String flag = row.getFirst().replace("`", "");
+                List<String> keys =
+                        CODED.matcher(row.get(1)).results().map(key -> key.group(1)).toList();
+                (keys.isEmpty() ? List.of("") : keys)
+                        .forEach(key -> documented.add(flag + "|" + key));
             }
-            Set<String> there = flags(help(command));
-            there.removeAll(OF_ALL_COMMANDS);
-            assertThat(documented).as(command).isEqualTo(there);
         }
+        assertThat(documented)
+                .containsExactlyInAnyOrderElementsOf(
+                        Setting.of(command).stream()
+                                .filter(setting -> !setting.isHidden())
+                                .map(ConfigurationPageTest::flagAndKey)
+                                .toList());
+    }
+
+    private static String flagAndKey(Setting<?> setting) {
+        String flag =
+                setting.flag().isEmpty() ? "" : (setting.flag() + " " + setting.label()).strip();
+        return flag + "|" + setting.key();
     }
 
     @Test
@@ -121,72 +133,6 @@ class ConfigurationPageTest {
             }
         }
         assertThat(documented).isEqualTo(there);
-    }
-
-    /** A value for each key of {@code stator start}. */
-    private static final Map<String, String> VALUES =
-            Map.ofEntries(
-                    Map.entry("archive", "s3://bucket/prefix"),
-                    Map.entry("archiveEndpoint", "http://127.0.0.1:9000"),
-                    Map.entry("archiveProfile", "backups"),
-                    Map.entry("archiveRegion", "garage"),
-                    Map.entry("archiveAddressing", "host"),
-                    Map.entry("bucketProfile", "backups"),
-                    Map.entry("bucketRegion", "garage"),
-                    Map.entry("bucketAddressing", "host"),
-                    Map.entry("archiveKeyFile", "archive.key"),
-                    Map.entry("archiveSize", "64"),
-                    Map.entry("archiveSpool", "64"),
-                    Map.entry("bucketStore", "buckets"),
-                    Map.entry("buckets", "[{name: abc, accounts: '123456789012'}]"),
-                    Map.entry("console", "false"),
-                    Map.entry("cors", "none"),
-                    Map.entry("host", "127.0.0.1"),
-                    Map.entry("port", "0"),
-                    Map.entry("dataDir", "data"),
-                    Map.entry("inMemory", "false"),
-                    Map.entry("credentials", "[{accessKeyId: a, secretAccessKey: b}]"),
-                    Map.entry("credentialsFile", "keys.yaml"),
-                    Map.entry("region", "eu-west-1"),
-                    Map.entry("tls", "{certificate: c.pem, key: k.pem}"),
-                    Map.entry("metrics", "127.0.0.1:0"),
-                    Map.entry("scrubPeriod", "12h"),
-                    Map.entry("scrubRate", "8"),
-                    Map.entry("alarmWebhooks", "[http://127.0.0.1:9093]"),
-                    Map.entry("throttling", "report"));
-
-    @Test
-    void everyKeyOfThePageIsTaken() throws Exception {
-        Files.writeString(
-                directory.resolve("keys.yaml"),
-                "credentials: [{accessKeyId: a, secretAccessKey: b}]\n");
-        Set<String> documented = new TreeSet<>();
-        for (List<String> row : rows("## Settings")) {
-            if (row.get(2).contains("start")) {
-                CODED.matcher(row.get(1)).results().forEach(key -> documented.add(key.group(1)));
-            }
-        }
-        assertThat(documented).isEqualTo(new TreeSet<>(VALUES.keySet()));
-        Path file = directory.resolve("stator.yaml");
-        for (String key : documented) {
-            read(key + ": " + VALUES.get(key), file);
-        }
-    }
-
-    private static void read(String text, Path file) {
-        EmbeddedFlags none =
-                new EmbeddedFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false,
-                        Optional.empty());
-        try {
-            ConfigFile.parse(text, file).embedded(none);
-        } catch (ConfigException refused) {
-            // Its files may be missing here; the key itself must be known.
-            assertThat(refused.line()).doesNotContain("unknown");
-        }
     }
 
     @Test

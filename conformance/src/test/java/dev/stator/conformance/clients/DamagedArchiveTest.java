@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -130,12 +129,6 @@ class DamagedArchiveTest {
 
     private Stator start(String name, Path place) throws Exception {
         return Stator.start(
-                directory.resolve(name),
-                new ArchiveSettings(
-                        Optional.of(new ArchiveLocation.Directory(place)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()));
+                directory.resolve(name), Settings.NONE.with(Setting.ARCHIVE, place.toString()));
     }
 }

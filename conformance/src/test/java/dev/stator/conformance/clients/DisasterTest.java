@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,12 +73,9 @@ class DisasterTest {
     private static Stator start(String name, Path place) throws Exception {
         return Stator.start(
                 directory.resolve(name),
-                new ArchiveSettings(
-                        Optional.of(new ArchiveLocation.Directory(place)),
-                        Optional.empty(),
-                        Optional.of(directory.resolve("key")),
-                        Optional.empty(),
-                        Optional.empty()));
+                Settings.NONE
+                        .with(Setting.ARCHIVE, place.toString())
+                        .with(Setting.ARCHIVE_KEY_FILE, directory.resolve("key").toString()));
     }
 
     /** Returns the present, once the archive has it. Asking for a window makes the nodes upload. */

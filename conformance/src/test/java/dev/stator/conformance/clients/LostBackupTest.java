@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class LostBackupTest {
 
     LostBackupTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
-        stator = Stator.start(directory, ArchiveSettings.NONE);
+        stator = Stator.start(directory, Settings.NONE);
         client = stator.client();
     }
 

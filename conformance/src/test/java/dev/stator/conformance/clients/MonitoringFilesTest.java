@@ -12,6 +12,8 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
@@ -106,16 +108,9 @@ class MonitoringFilesTest {
                         any,
                         new DataLocation.Directory(directory.resolve("data")),
                         ClientAccess.OPEN,
-                        Optional.of(any));
-        ArchiveSettings archive =
-                new ArchiveSettings(
-                        Optional.of(new ArchiveLocation.Directory(directory.resolve("store"))),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty());
-        String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
-        try (RunningServer server = new ClusterLauncher().start(config.withArchive(archive))) {
+                        Settings.NONE.with(Setting.METRICS, "0").with(Setting.ARCHIVE, directory.resolve("store").toString()));
+String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
+        try (RunningServer server = new ClusterLauncher().start(config)) {
             useATable(URI.create("http://127.0.0.1:" + server.httpAddress().getPort()));
             int port = server.metricsAddress().orElseThrow().getPort();
             URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(port));

@@ -3,15 +3,14 @@ package dev.stator.conformance.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,13 +111,7 @@ class ReleasedArchiveTest {
 
     private Stator start() throws Exception {
         return Stator.start(
-                directory.resolve("data"),
-                new ArchiveSettings(
-                        Optional.of(new ArchiveLocation.Directory(archive)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()));
+                directory.resolve("data"), Settings.NONE.with(Setting.ARCHIVE, archive.toString()));
     }
 
     private static void assertBackupsRestore(DynamoDbClient client) {

@@ -1,10 +1,11 @@
 package dev.stator.conformance.clients;
 
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.process.ClusterLauncher;
@@ -14,7 +15,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -53,15 +53,15 @@ final class Stator implements AutoCloseable {
         return new Stator(new ClusterLauncher().start(config));
     }
 
-    static Stator start(Path directory, ArchiveSettings archive)
+    static Stator start(Path directory, Settings settings)
             throws StartException, InterruptedException {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.Directory(directory),
                         ClientAccess.OPEN,
-                        Optional.of(new Endpoint("127.0.0.1", 0)));
-        return new Stator(new ClusterLauncher().start(config.withArchive(archive)));
+                        settings.with(Setting.METRICS, "0"));
+        return new Stator(new ClusterLauncher().start(config));
     }
 
     /** Starts with a Java property that the server reads at its start. */
@@ -79,9 +79,7 @@ final class Stator implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.httpAddress().getPort());
     }
 
-    /**
-     * Returns the highest sample of a metric, of a server that was started with archive settings.
-     */
+    /** Returns the highest sample of a metric, of a server that was started with settings. */
     double metric(String name) throws IOException {
         URI page =
                 URI.create(

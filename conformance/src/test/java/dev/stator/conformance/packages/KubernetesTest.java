@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,21 +71,18 @@ class KubernetesTest {
         return new String(started.getInputStream().readAllBytes(), UTF_8).strip();
     }
 
-    private NodeConfig config(String pod, EmptyDirectory whenEmpty) {
+    private NodeConfig config(String pod, Settings flags) {
         return ConfigFile.read(directory.resolve("run/cluster.yaml"))
-                .node(
-                        pod,
-                        new NodeFlags(
-                                Optional.empty(), Optional.empty(), whenEmpty, Optional.empty()));
+                .node(flags.with(Setting.NAME, pod).with(Setting.DISK_REPLACED, "true"));
     }
 
     @Test
     void theFirstPodOfEachZoneFormsTheCluster() throws Exception {
         assertThat(start("stator-b-0")).endsWith("--name stator-b-0 --disk-replaced");
-        NodeConfig config = config("stator-b-0", EmptyDirectory.IS_REFILLED);
+        NodeConfig config = config("stator-b-0", Settings.NONE);
         assertThat(config.nodes()).extracting(NodeEntry::zone).containsExactly("a", "b", "c");
         assertThat(config.access().credentials()).hasSize(1);
-        assertThat(config.archive().location()).isPresent();
+        assertThat(config.settings().get(Setting.ARCHIVE)).isPresent();
     }
 
     @Test
@@ -98,7 +94,7 @@ class KubernetesTest {
     @Test
     void theNextOneJoinsIt() throws Exception {
         assertThat(start("stator-c-1")).endsWith("--name stator-c-1 --disk-replaced --join");
-        NodeEntry self = config("stator-c-1", EmptyDirectory.JOINS_OR_IS_REFILLED).self();
+        NodeEntry self = config("stator-c-1", Settings.NONE.with(Setting.JOIN, "true")).self();
         assertThat(self.zone()).isEqualTo("c");
         assertThat(self.rpc()).hasToString("stator-c-1.stator-nodes:7400");
     }

@@ -2,6 +2,7 @@ package dev.stator.conformance.structure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.server.config.JavaProperty;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,14 +68,17 @@ class ManualTest {
     }
 
     @Test
-    void thePageOfPropertiesHasExactlyThoseOfTheCode() throws IOException {
-        Set<String> read = found(Pattern.compile("\"(stator\\.[\\w.]+)\""), mainSources());
-        read.remove("stator.yaml"); // This is the name of a file.
-        String page = prose(DOCS.resolve("operate/properties.md"));
-        assertThat(found(Pattern.compile("`-D(stator\\.[\\w.]+)`"), page)).isEqualTo(read);
-    }
+    void thePageOfPropertiesHasExactlyThoseThatAreDeclared() throws IOException {
+List<String> parts = List.of(prose(DOCS.resolve("operate/properties.md")).split("## For tests only", 2));
+for (boolean isForTests : List.of(false, true)) {
+assertThat(found(Pattern.compile("`-D([\\w.]+)`"), parts.get(isForTests ? 1 : 0)))
+.containsExactlyInAnyOrderElementsOf(Stream.of(JavaProperty.values()).filter(property -> property.isForTests() == isForTests).map(JavaProperty::key).toList());
+}
+assertThat(found(Pattern.compile("\"(stator\\.[\\w.]+)\""), mainSources())).as("the properties that the code names")
+.isSubsetOf(Stream.of(JavaProperty.values()).map(JavaProperty::key).toList());
+}
 
-    @Test
+@Test
     void thePagesOfMetricsHaveExactlyThoseOfTheCode() throws IOException {
         String page =
                 prose(DOCS.resolve("operate/metrics.md"))

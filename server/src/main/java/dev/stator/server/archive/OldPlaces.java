@@ -2,8 +2,11 @@ package dev.stator.server.archive;
 
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.Parsers;
+import dev.stator.server.config.S3Access;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DirectoryCalls;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
@@ -26,13 +29,15 @@ public final class OldPlaces implements Place.Opener {
     /** Each bucket's store has a client with connections of its own. */
     private static final int BUCKETS_MAX = 16;
 
-    private final ArchiveSettings settings;
+    private final Optional<URI> ownEndpoint;
+    private final S3Access access;
     private final BlockSeal seal;
     private final DirectoryCalls calls = new DirectoryCalls();
     private final SequencedMap<String, ObjectStore> buckets = new LinkedHashMap<>();
 
-    public OldPlaces(ArchiveSettings settings, BlockSeal seal) {
-        this.settings = settings;
+    public OldPlaces(Settings settings, BlockSeal seal) {
+        this.ownEndpoint = settings.get(Setting.ARCHIVE_ENDPOINT);
+        this.access = S3Access.ofArchive(settings);
         this.seal = seal;
     }
 
@@ -43,7 +48,7 @@ public final class OldPlaces implements Place.Opener {
         }
         try {
             return location
-                    + new S3Server(settings.endpoint(), settings.access())
+                    + new S3Server(ownEndpoint, access)
                             .endpoint()
                             .map(uri -> OldEpoch.AT + uri)
                             .orElse("");
@@ -60,9 +65,7 @@ public final class OldPlaces implements Place.Opener {
         Optional<URI> endpoint;
         try {
             endpoint =
-                    parts.length > 1
-                            ? Optional.of(ArchiveSettings.endpoint(parts[1]))
-                            : Optional.empty();
+                    parts.length > 1 ? Optional.of(Parsers.s3Endpoint(parts[1])) : Optional.empty();
             location =
                     ArchiveLocation.parse(
                             parts[0], text -> Path.of(text).toAbsolutePath().normalize());
@@ -86,17 +89,10 @@ public final class OldPlaces implements Place.Opener {
 
     private synchronized ObjectStore storeOf(
             ArchiveLocation.Bucket bucket, Optional<URI> endpoint) {
-        ArchiveSettings there =
-                new ArchiveSettings(
-                                Optional.empty(),
-                                endpoint,
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty())
-                        .over(settings);
         ObjectStore store =
                 buckets.computeIfAbsent(
-                        bucket + OldEpoch.AT + endpoint, _ -> S3ObjectStore.of(bucket, there));
+                        bucket + OldEpoch.AT + endpoint,
+                        _ -> S3ObjectStore.of(bucket, endpoint.or(() -> ownEndpoint), access));
         if (buckets.size() > BUCKETS_MAX) {
             buckets.pollFirstEntry();
         }

@@ -2,8 +2,11 @@ package dev.stator.server.archive;
 
 import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.S3Access;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
@@ -30,15 +33,11 @@ public final class ProcessArchive {
     /** The directory of the default archive, within the data directory. */
     private static final String DEFAULT_DIRECTORY = "archive";
 
-    private static final String UPLOAD_PROPERTY = "stator.archiveUploadMillis";
-    private static final String SETTLE_PROPERTY = "stator.archiveSettleMillis";
-    private static final long NODE_UPLOAD_MILLIS = 30_000;
-    private static final long NODE_SETTLE_MILLIS = 60_000;
     private static final long EMBEDDED_UPLOAD_MILLIS = 5_000;
-    private static final long DEFAULT_SIZE_BYTES = 10L << 30;
+
     private static final int MIB_SHIFT = 20;
 
-    private final ArchiveSettings settings;
+    private final Settings settings;
     private final String location;
     private final BlockSeal seal;
     private final CountingObjectStore store;
@@ -50,7 +49,7 @@ public final class ProcessArchive {
     private final long sizeBytesMax;
 
     private ProcessArchive(
-            ArchiveSettings settings,
+            Settings settings,
             String location,
             ObjectStore store,
             Optional<DataLocation> embedded,
@@ -65,8 +64,8 @@ public final class ProcessArchive {
     }
 
     /** Opens the archive of {@code stator node}, if it has one. */
-    public static Optional<ProcessArchive> ofNode(ArchiveSettings settings) throws StartException {
-        return settings.location().isEmpty()
+    public static Optional<ProcessArchive> ofNode(Settings settings) throws StartException {
+        return settings.get(Setting.ARCHIVE).isEmpty()
                 ? Optional.empty()
                 : Optional.of(configured(settings, Optional.empty()));
     }
@@ -75,14 +74,13 @@ public final class ProcessArchive {
      * Opens the archive of {@code stator start}. The default one writes nothing until it is used.
      */
     public static ProcessArchive ofEmbedded(
-            ArchiveSettings settings, DataLocation data, MemoryBudget memory)
-            throws StartException {
-        if (settings.location().isPresent()) {
+            Settings settings, DataLocation data, MemoryBudget memory) throws StartException {
+        if (settings.get(Setting.ARCHIVE).isPresent()) {
             return configured(settings, Optional.of(data));
         }
-        OptionalLong given = bytes(settings.sizeMib());
+        long bytes = (long) settings.get(Setting.ARCHIVE_SIZE_MIB) << MIB_SHIFT;
         if (data instanceof DataLocation.Directory(Path path)) {
-            long bytes = given.orElse(DEFAULT_SIZE_BYTES);
+
             ObjectStore files = new DirectoryObjectStore(path.resolve(DEFAULT_DIRECTORY));
             return new ProcessArchive(
                     settings,
@@ -91,24 +89,28 @@ public final class ProcessArchive {
                     Optional.of(data),
                     bytes);
         }
-        long bytes = given.orElse(memory.archiveBytes());
+        long inMemory = settings.has(Setting.ARCHIVE_SIZE_MIB) ? bytes : memory.archiveBytes();
         return new ProcessArchive(
                 settings,
                 "in memory",
-                BoundedObjectStore.inMemory(new MemoryObjectStore(), bytes),
+                BoundedObjectStore.inMemory(new MemoryObjectStore(), inMemory),
                 Optional.of(data),
-                bytes);
+                inMemory);
     }
 
-    private static ProcessArchive configured(
-            ArchiveSettings settings, Optional<DataLocation> embedded) throws StartException {
-        String location = settings.location().orElseThrow().toString();
+    private static ProcessArchive configured(Settings settings, Optional<DataLocation> embedded)
+            throws StartException {
+        String location = settings.get(Setting.ARCHIVE).orElseThrow().toString();
         return new ProcessArchive(settings, location, open(settings), embedded, Long.MAX_VALUE);
     }
 
-    private static ObjectStore open(ArchiveSettings settings) throws StartException {
-        return switch (settings.location().orElseThrow()) {
-            case ArchiveLocation.Bucket bucket -> S3ObjectStore.of(bucket, settings);
+    private static ObjectStore open(Settings settings) throws StartException {
+        return switch (settings.get(Setting.ARCHIVE).orElseThrow()) {
+            case ArchiveLocation.Bucket bucket ->
+                    S3ObjectStore.of(
+                            bucket,
+                            settings.get(Setting.ARCHIVE_ENDPOINT),
+                            S3Access.ofArchive(settings));
             case ArchiveLocation.Directory(Path path) -> {
                 DirectoryObjectStore store = new DirectoryObjectStore(path);
                 try {
@@ -131,7 +133,7 @@ public final class ProcessArchive {
     /** The default archive moves with its data directory, so it is always among them. */
     private List<String> places(OldPlaces old) {
         List<String> places =
-                new ArrayList<>(settings.location().map(old::nameOf).stream().toList());
+                new ArrayList<>(settings.get(Setting.ARCHIVE).map(old::nameOf).stream().toList());
         if (embedded.orElse(null) instanceof DataLocation.Directory(Path path)) {
             places.add(old.nameOf(new ArchiveLocation.Directory(path.resolve(DEFAULT_DIRECTORY))));
         }
@@ -139,7 +141,7 @@ public final class ProcessArchive {
     }
 
     public ArchiveAccess accessOf(UUID cluster) {
-        boolean isEmbedded = embedded.isPresent();
+
         OldPlaces old = new OldPlaces(settings, seal);
         List<String> places = places(old);
         return new ArchiveAccess(
@@ -147,11 +149,10 @@ public final class ProcessArchive {
                 location,
                 new KeyCheckedObjectStore(store, seal, cluster.toString()),
                 seal,
-                settings.location().isPresent(),
-                Long.getLong(
-                        UPLOAD_PROPERTY, isEmbedded ? EMBEDDED_UPLOAD_MILLIS : NODE_UPLOAD_MILLIS),
-                Long.getLong(SETTLE_PROPERTY, isEmbedded ? 0 : NODE_SETTLE_MILLIS),
-                bytes(settings.spoolMib()),
+                settings.get(Setting.ARCHIVE).isPresent(),
+                millis(JavaProperty.ARCHIVE_UPLOAD_MILLIS, EMBEDDED_UPLOAD_MILLIS),
+                millis(JavaProperty.ARCHIVE_SETTLE_MILLIS, 0),
+                bytes(settings.get(Setting.ARCHIVE_SPOOL_MIB)),
                 sizeBytesMax,
                 name ->
                         name.equals(places.getFirst())
@@ -159,6 +160,12 @@ public final class ProcessArchive {
                                 : old.open(name),
                 places,
                 probe);
+    }
+
+    private long millis(JavaProperty property, long embeddedDefault) {
+        return embedded.isPresent()
+                ? property.givenNumber().orElse(embeddedDefault)
+                : property.number();
     }
 
     /** Returns the requests of this process. */

@@ -2,7 +2,7 @@ package dev.stator.server.archive;
 
 import dev.stator.server.archive.S3Requests.Content;
 import dev.stator.server.config.ArchiveLocation.Bucket;
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.S3Access;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.MissingPlaceException;
@@ -11,10 +11,12 @@ import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -45,8 +47,8 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     }
 
     /** Returns the interface, so that a process without a bucket loads no class of the SDK. */
-    static ObjectStore of(Bucket bucket, ArchiveSettings settings) {
-        return new S3ObjectStore(bucket, new S3Server(settings.endpoint(), settings.access()));
+    static ObjectStore of(Bucket bucket, Optional<URI> endpoint, S3Access access) {
+        return new S3ObjectStore(bucket, new S3Server(endpoint, access));
     }
 
     @Override

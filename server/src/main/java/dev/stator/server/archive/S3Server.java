@@ -1,6 +1,6 @@
 package dev.stator.server.archive;
 
-import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.Parsers;
 import dev.stator.server.config.S3Access;
 import java.net.URI;
 import java.time.Duration;
@@ -68,8 +68,8 @@ public final class S3Server {
     /** Returns the server's address; empty for Amazon S3. */
     Optional<URI> endpoint() {
         return configured
-                .or(() -> variable("AWS_ENDPOINT_URL_S3").map(ArchiveSettings::endpoint))
-                .or(() -> variable("AWS_ENDPOINT_URL").map(ArchiveSettings::endpoint));
+                .or(() -> variable("AWS_ENDPOINT_URL_S3").map(Parsers::s3Endpoint))
+                .or(() -> variable("AWS_ENDPOINT_URL").map(Parsers::s3Endpoint));
     }
 
     private S3Client connect() {

@@ -2,15 +2,14 @@ package dev.stator.server.buckets;
 
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
-import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.BucketStore;
-import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.S3Access;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.archive.objects.DirectoryCalls;
@@ -41,51 +40,52 @@ public final class Buckets {
 
     /** Returns the buckets of {@code stator start}. It touches no file. */
     public static Optional<Buckets> of(EmbeddedConfig config) throws StartException {
-        BucketSettings settings = config.buckets();
-        List<Path> own = filesOf(config.archive(), config.access());
+        Settings settings = config.settings();
+        Optional<BucketStore> store = settings.get(Setting.BUCKET_STORE);
+        List<Path> own = filesOf(settings);
         if (config.data() instanceof DataLocation.Directory(Path data)) {
-            Path usual = data.resolve(DEFAULT_DIRECTORY);
-            settings =
-                    settings.in(
-                            settings.store()
-                                    .or(() -> Optional.of(new BucketStore.Directory(usual))));
-            if (!(settings.store().orElseThrow() instanceof BucketStore.Directory(Path path)
+            store =
+                    store.or(() ->
+                            Optional.of(
+                                    new BucketStore.Directory(data.resolve(DEFAULT_DIRECTORY))));
+            if (!(store.orElseThrow() instanceof BucketStore.Directory(Path path)
                     && real(path).equals(real(data).resolve(DEFAULT_DIRECTORY)))) {
                 own.add(data);
             }
         }
-        return of(settings, config.archive(), own);
+        return of(store, settings, own);
     }
 
     /** Returns the buckets of {@code stator node}, if it has any. */
     public static Optional<Buckets> of(NodeConfig config) throws StartException {
-        List<Path> own = filesOf(config.archive(), config.access());
+        List<Path> own = filesOf(config.settings());
         config.nodes().forEach(node -> own.add(node.dataDir()));
-        return of(config.buckets(), config.archive(), own);
+        return of(config.settings().get(Setting.BUCKET_STORE), config.settings(), own);
     }
 
-    private static List<Path> filesOf(ArchiveSettings archive, ClientAccess access) {
+    private static List<Path> filesOf(Settings settings) {
         List<Path> files = new ArrayList<>();
-        if (archive.location().orElse(null) instanceof ArchiveLocation.Directory(Path path)) {
+        if (settings.get(Setting.ARCHIVE).orElse(null)
+                instanceof ArchiveLocation.Directory(Path path)) {
             files.add(path);
         }
-        archive.keyFile().ifPresent(files::add);
-        access.credentialsFile().ifPresent(files::add);
+        settings.get(Setting.ARCHIVE_KEY_FILE).ifPresent(files::add);
+        settings.get(Setting.CREDENTIALS_FILE).ifPresent(files::add);
         return files;
     }
 
     /**
      * @param own the files and directories that no bucket may hold or lie in
      */
-    static Optional<Buckets> of(BucketSettings settings, ArchiveSettings archive, List<Path> own)
-            throws StartException {
-        Map<String, List<String>> accounts = settings.accounts();
-        if (!settings.access().equals(S3Access.NONE)
-                && !(settings.store().orElse(null) instanceof BucketStore.Server)) {
+    private static Optional<Buckets> of(
+            Optional<BucketStore> store, Settings settings, List<Path> own) throws StartException {
+        Map<String, List<String>> accounts = settings.get(Setting.BUCKETS);
+        S3Access access = S3Access.ofBuckets(settings);
+        if (!access.equals(S3Access.NONE) && !(store.orElse(null) instanceof BucketStore.Server)) {
             throw wrong(
                     "bucketProfile, bucketRegion and bucketAddressing need an S3 server as bucketStore");
         }
-        switch (settings.store().orElse(null)) {
+        switch (store.orElse(null)) {
             case null -> {
                 if (!accounts.isEmpty()) {
                     throw wrong("the key buckets needs bucketStore (--bucket-store)");
@@ -107,14 +107,15 @@ public final class Buckets {
                     throw wrong(
                             "an S3 server as bucketStore needs the key buckets, which says who may use which");
                 }
-                if (archive.location().orElse(null) instanceof ArchiveLocation.Bucket bucket
+                if (settings.get(Setting.ARCHIVE).orElse(null)
+                                instanceof ArchiveLocation.Bucket bucket
                         && accounts.containsKey(bucket.name())) {
                     throw wrong(
                             "the bucket "
                                     + bucket.name()
                                     + " holds the archive, which clients must not reach: take it out of buckets");
                 }
-                return Optional.of(new Buckets(accounts, S3Bucket.at(endpoint, settings.access())));
+                return Optional.of(new Buckets(accounts, S3Bucket.at(endpoint, access)));
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.availability.Measures;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.transport.Transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** A node's part in the canaries of its cluster. Any thread may call it. */
 public final class Canaries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Canaries.class);
-    private static final String PRESENCE_PROPERTY = "stator.canaryPresenceMillis";
+
     private static final int TICKS_PER_PRESENCE = 4;
 
     /**
@@ -59,7 +60,7 @@ public final class Canaries implements AutoCloseable {
     }
 
     private static CanaryTiming timing() {
-        long millis = Long.getLong(PRESENCE_PROPERTY, 0);
+        long millis = JavaProperty.CANARY_PRESENCE_MILLIS.number();
         return millis > 0
                 ? new CanaryTiming(TimeUnit.MILLISECONDS.toNanos(millis))
                 : CanaryTiming.DEFAULT;

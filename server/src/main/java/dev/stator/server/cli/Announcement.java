@@ -9,6 +9,7 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.config.Setting;
 import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.launch.RunningServer;
 import java.net.InetSocketAddress;
@@ -55,7 +56,7 @@ final class Announcement {
                         .formatted(
                                 self.name(),
                                 self.zone(),
-                                config.whenEmpty().mayJoin()
+                                config.mayJoin()
                                         ? "" // The file may list some nodes only.
                                         : ", one of " + config.nodes().size()));
         if (!self.roles().equals(NodeRoles.ALL)) {
@@ -78,7 +79,7 @@ final class Announcement {
         if (isRouter) {
             warnOfPages(config.access(), all);
         }
-        if (self.roles().has(NodeRole.STORAGE) && config.archive().location().isEmpty()) {
+        if (self.roles().has(NodeRole.STORAGE) && !config.settings().has(Setting.ARCHIVE)) {
             all.add(
                     all.size() - 1,
                     "  WARNING   no archive: nothing can be backed up or restored. Set the key 'archive' on all nodes");

@@ -6,11 +6,13 @@ import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
 import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
-import dev.stator.server.config.Folder;
+import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.recover.OfflineArchive;
 import dev.stator.server.recover.Progress;
+import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.WrongKeyException;
 import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -31,15 +32,14 @@ final class ArchiveChoice {
                             "PLACE",
                             "Read the archive in this directory, or in s3://BUCKET/PREFIX.")
                     .build();
-    private final OptionSpec endpoint =
-            text(
-                            "--archive-endpoint",
-                            "URL",
-                            "Reach the archive's bucket at this address, not at Amazon S3.")
-                    .type(URI.class)
-                    .converters(SharedOptions.converter(ArchiveSettings::endpoint))
-                    .build();
-    private final S3AccessOptions access = new S3AccessOptions();
+    private final SettingFlags bucket =
+            new SettingFlags(
+                    List.of(
+                            Setting.ARCHIVE_ENDPOINT,
+                            Setting.ARCHIVE_PROFILE,
+                            Setting.ARCHIVE_REGION,
+                            Setting.ARCHIVE_ADDRESSING));
+
     private final OptionSpec keyFile =
             text("--archive-key-file", "FILE", "Decrypt the archive with the keys of this file.")
                     .type(Path.class)
@@ -53,18 +53,16 @@ final class ArchiveChoice {
                     .build();
 
     private List<OptionSpec> options() {
-        return Stream.concat(
-                        Stream.of(place, endpoint, keyFile, cluster, epoch, backup),
-                        access.options().stream())
-                .toList();
+        return List.of(place, keyFile, cluster, epoch, backup);
     }
 
     void addTo(CommandSpec spec) {
-        options().forEach(spec::addOption);
+        options().forEach(bucket.addTo(spec)::addOption);
     }
 
     boolean isAsked() {
-        return options().stream().anyMatch(option -> option.getValue() != null);
+        return !bucket.given().isEmpty()
+                || options().stream().anyMatch(option -> option.getValue() != null);
     }
 
     private Optional<Long> chosenEpoch() {
@@ -84,18 +82,13 @@ final class ArchiveChoice {
         if (name == null) {
             throw new ConfigException("the other flags of an archive need --archive");
         }
-        Optional<URI> address = Optional.ofNullable(endpoint.getValue());
-        ArchiveLocation location = ArchiveLocation.parse(name, Folder.ARCHIVE::parse);
-        ArchiveSettings settings =
-                new ArchiveSettings(
-                                Optional.of(location),
-                                address,
-                                Optional.ofNullable(keyFile.getValue()),
-                                Optional.empty(),
-                                Optional.empty(),
-                                access.given())
-                        .checked();
-        Place.Opener places = new OldPlaces(settings, ArchiveKeyFile.sealOf(settings));
+        Settings settings = bucket.given().with(Setting.ARCHIVE, name);
+        ConfigFile.checkArchive(settings);
+        Optional<URI> address = settings.get(Setting.ARCHIVE_ENDPOINT);
+        ArchiveLocation location = settings.get(Setting.ARCHIVE).orElseThrow();
+        Path keys = keyFile.getValue();
+        Place.Opener places =
+                new OldPlaces(settings, keys == null ? BlockSeal.PLAIN : ArchiveKeyFile.read(keys));
         Place opened = places.open(name);
         OldEpoch old = opened.find(Optional.ofNullable(cluster.getValue()), chosenEpoch(), "");
         List<Path> directories =

@@ -2,7 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.CertificateDirectory;
 import dev.stator.server.config.ConfigException;
-import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.Parsers;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
@@ -119,7 +119,7 @@ final class CertificatesCommand implements Callable<Integer> {
 
     /** Before anything is written. */
     private static void check(String node, CertificateDirectory into, boolean replace) {
-        ConfigFile.name(node);
+        Parsers.name(node);
         if (node.equals(CertificateDirectory.AUTHORITY)) {
             throw new ConfigException("'" + node + "' is the name of the authority's own files");
         }

@@ -1,6 +1,7 @@
 package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.Setting;
 import java.io.File;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * behind the flags that Java takes: {@code -jar DynamoDBLocal.jar -sharedDb}.
  */
 final class DynamoDbLocalFlags {
-    /** The hidden flag of {@code start} which says that the whole command is DynamoDB Local's. */
-    static final String AS_LOCAL = "--as-dynamodb-local";
-
     /**
      * The variable with the address for such a command, which has no flag for one. The container
      * image sets it, since DynamoDB Local listens on all addresses.
@@ -50,7 +48,7 @@ final class DynamoDbLocalFlags {
         if (first.equals("start")) {
             flags.translated.add(flags.rest.remove());
         } else if (first.matches("-(jar|[DX].+|port(=.*)?)") || isOnlyLocals(first)) {
-            flags.translated.addAll(List.of("start", AS_LOCAL));
+            flags.translated.addAll(List.of("start", Setting.AS_DYNAMODB_LOCAL.flag()));
             String host = environment.getOrDefault(HOST_VARIABLE, "");
             if (!host.isEmpty()
                     && arguments.stream().noneMatch(word -> word.matches("--host(=.*)?"))) {

@@ -1,23 +1,14 @@
 package dev.stator.server.cli;
 
-import dev.stator.core.wire.NodeRole;
-import dev.stator.core.wire.NodeRoles;
-import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmptyDirectory;
-import dev.stator.server.config.Folder;
 import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
-import java.nio.file.Path;
 import java.security.Security;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {
@@ -30,62 +21,7 @@ final class NodeCommand implements Callable<Integer> {
     private final ServerLauncher launcher;
     private final Console console;
 
-    private final OptionSpec config = SharedOptions.config(true);
-    private final OptionSpec name =
-            OptionSpec.builder("--name")
-                    .type(String.class)
-                    .paramLabel("NAME")
-                    .required(true)
-                    .description("Run the node of this name in the file.")
-                    .build();
-    private final OptionSpec dataDir =
-            OptionSpec.builder("--data-dir")
-                    .type(Path.class)
-                    .converters(SharedOptions.converter(Folder.DATA::parse))
-                    .paramLabel("DIR")
-                    .description("Keep this node's data here instead of where the file says.")
-                    .build();
-    private final OptionSpec diskReplaced =
-            OptionSpec.builder("--disk-replaced")
-                    .type(boolean.class)
-                    .description(
-                            "Fill an empty data directory from the other nodes, which must all be up, if it was that of a"
-                                    + " member. Without effect on one that is not empty, and where no cluster is formed yet.")
-                    .build();
-    private final OptionSpec join =
-            OptionSpec.builder("--join")
-                    .type(boolean.class)
-                    .description(
-                            "Join the cluster of the other nodes in the file where this node is in none. The file may list"
-                                    + " some of them only.")
-                    .build();
-    private final OptionSpec cors = SharedOptions.cors();
-    private final OptionSpec throttling = SharedOptions.throttling();
-    private final ScrubOptions scrub = new ScrubOptions();
-    private final ArchiveOptions archive = new ArchiveOptions();
-    private final OptionSpec newZone =
-            OptionSpec.builder("--new-zone")
-                    .type(boolean.class)
-                    .description(
-                            "With --join: join although the cluster has no node in this node's zone. Partitions then have"
-                                    + " replicas in that zone, so it must fail apart from the others.")
-                    .build();
-    private final OptionSpec role =
-            OptionSpec.builder("--role")
-                    .type(List.class)
-                    .auxiliaryTypes(NodeRole.class)
-                    .converters(SharedOptions.converter(NodeFlags::role))
-                    .splitRegex(",")
-                    .arity("1")
-                    .paramLabel("ROLE")
-                    .description(
-                            "Give the node these roles only: "
-                                    + NodeFlags.roleWords()
-                                    + ". May be repeated, or list several with commas. Default: what the file says,"
-                                    + " else router, memds and storage.")
-                    .build();
-    private final OptionSpec metricsPort = SharedOptions.metricsPort();
-    private final OptionSpec logLevel = SharedOptions.logLevel("info");
+    private final SettingFlags flags = new SettingFlags(Setting.of(Setting.Command.NODE));
 
     NodeCommand(ServerLauncher launcher, Console console) {
         this.launcher = launcher;
@@ -93,22 +29,8 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     CommandSpec spec() {
-        CommandSpec spec =
-                SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this))
-                        .name("node")
-                        .addOption(config)
-                        .addOption(name)
-                        .addOption(dataDir)
-                        .addOption(diskReplaced)
-                        .addOption(join)
-                        .addOption(newZone)
-                        .addOption(role)
-                        .addOption(cors)
-                        .addOption(metricsPort)
-                        .addOption(throttling)
-                        .addOption(logLevel);
-        scrub.addTo(spec);
-        archive.addToNode(spec);
+        CommandSpec spec = SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this));
+        flags.addTo(spec.name("node"));
         spec.usageMessage()
                 .header("Runs one node of a cluster of processes.", "")
                 .description(
@@ -150,46 +72,16 @@ final class NodeCommand implements Callable<Integer> {
         return spec;
     }
 
-    private EmptyDirectory whenEmpty() {
-        boolean joins = Boolean.TRUE.equals(join.getValue());
-        boolean isRefilled = Boolean.TRUE.equals(diskReplaced.getValue());
-        if (joins) {
-            return isRefilled ? EmptyDirectory.JOINS_OR_IS_REFILLED : EmptyDirectory.JOINS_CLUSTER;
-        }
-        return isRefilled ? EmptyDirectory.IS_REFILLED : EmptyDirectory.FORMS_CLUSTER;
-    }
-
     @Override
     public Integer call() throws StartException, InterruptedException {
-        LogSetup.setLevel(logLevel.getValue());
+        Settings given = flags.given();
+        LogSetup.setLevel(given.get(Setting.NODE_LOG_LEVEL));
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
-        boolean addsZone = Boolean.TRUE.equals(newZone.getValue());
-        if (addsZone && !whenEmpty().mayJoin()) {
-            throw new ConfigException("--new-zone is for a node that joins a cluster: add --join");
-        }
-        Path file = config.getValue();
-        NodeConfig read =
-                ConfigFile.read(file)
-                        .withCors(cors.getValue())
-                        .node(
-                                name.getValue(),
-                                new NodeFlags(
-                                        Optional.ofNullable(dataDir.getValue()),
-                                        Optional.ofNullable(metricsPort.getValue()),
-                                        whenEmpty(),
-                                        Optional.ofNullable(role.<List<NodeRole>>getValue())
-                                                .map(NodeRoles::new),
-                                        addsZone));
-        NodeConfig given =
-                read.with(
-                        scrub.over(read.scrub()),
-                        archive.over(read.archive()).checkedForNode(),
-                        archive.over(read.buckets()),
-                        Objects.requireNonNullElse(throttling.getValue(), read.throttling()));
+        NodeConfig read = ConfigFile.read(given.get(Setting.NODE_CONFIG)).node(given);
         return ServerRun.run(
-                        () -> launcher.start(given),
-                        server -> Announcement.node(given, server).forEach(console.out()::println),
+                        () -> launcher.start(read),
+                        server -> Announcement.node(read, server).forEach(console.out()::println),
                         console)
                 .number();
     }

@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
@@ -32,9 +33,6 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * {@code stator recover}: writes the tables of stopped nodes into another cluster or into files.
  */
 final class RecoverCommand implements Callable<Integer> {
-    /** The launchers set it to themselves. */
-    private static final String PROGRAM_PROPERTY = "stator.program";
-
     private static final Pattern ENDPOINT = Pattern.compile("https?://[^\\s/]+(/\\S*)?");
 
     private final Console console;
@@ -239,9 +237,9 @@ final class RecoverCommand implements Callable<Integer> {
 
     /** Without a launcher, the program of the tools lies beside this one. */
     private static List<String> tools() {
-        String launcher = System.getProperty(PROGRAM_PROPERTY);
-        if (launcher != null) {
-            return List.of(launcher);
+        Optional<String> launcher = JavaProperty.PROGRAM.text();
+        if (launcher.isPresent()) {
+            return List.of(launcher.get());
         }
         Path jar =
                 Path.of(System.getProperty("java.class.path")).resolveSibling("stator-tools.jar");

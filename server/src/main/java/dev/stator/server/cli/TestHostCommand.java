@@ -1,10 +1,8 @@
 package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.DataLocation;
-import dev.stator.server.config.EmbeddedConfig;
-import dev.stator.server.config.EmbeddedFlags;
-import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
@@ -13,11 +11,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * {@code stator test-host}: clusters in memory for the tests of another process, which starts this
@@ -34,7 +32,7 @@ final class TestHostCommand implements Callable<Integer> {
 
     private final ServerLauncher launcher;
     private final Console console;
-    private final OptionSpec cors = SharedOptions.cors();
+    private final SettingFlags flags = new SettingFlags(List.of(Setting.CORS));
     private final Map<String, RunningServer> running = new HashMap<>();
 
     TestHostCommand(ServerLauncher launcher, Console console) {
@@ -43,8 +41,7 @@ final class TestHostCommand implements Callable<Integer> {
     }
 
     CommandSpec spec() {
-        CommandSpec spec =
-                CommandSpec.wrapWithoutInspection(this).name("test-host").addOption(cors);
+        CommandSpec spec = flags.addTo(CommandSpec.wrapWithoutInspection(this).name("test-host"));
         spec.usageMessage().hidden(true);
         return spec;
     }
@@ -78,16 +75,13 @@ final class TestHostCommand implements Callable<Integer> {
     }
 
     private String start() throws InterruptedException {
-        EmbeddedConfig config =
-                new EmbeddedConfig(
-                        new Endpoint("127.0.0.1", 0),
-                        new DataLocation.InMemory(),
-                        ConfigFile.empty()
-                                .withCors(cors.getValue())
-                                .embedded(EmbeddedFlags.NONE)
-                                .access());
+        Settings settings =
+                flags.given()
+                        .with(Setting.HOST, "127.0.0.1")
+                        .with(Setting.PORT, "0")
+                        .with(Setting.IN_MEMORY, "true");
         try {
-            RunningServer server = launcher.start(config);
+            RunningServer server = launcher.start(ConfigFile.empty().embedded(settings));
             String url = "http://127.0.0.1:" + server.httpAddress().getPort();
             running.put(url, server);
             return "started " + url;

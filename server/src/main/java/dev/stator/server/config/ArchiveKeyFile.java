@@ -19,14 +19,16 @@ public final class ArchiveKeyFile {
 
     private ArchiveKeyFile() {}
 
-    public static BlockSeal sealOf(ArchiveSettings settings) {
-        return settings.keyFile().map(ArchiveKeyFile::read).orElse(BlockSeal.PLAIN);
+    public static BlockSeal sealOf(Settings settings) {
+        return settings.get(Setting.ARCHIVE_KEY_FILE)
+                .map(ArchiveKeyFile::read)
+                .orElse(BlockSeal.PLAIN);
     }
 
     /** Returns a seal with the keys in their order, at least one. No error quotes the file. */
     public static BlockSeal read(Path file) {
         List<String> lines =
-                ConfigFile.text(file).replace("\uFEFF", "").lines().map(String::strip).toList();
+                TextFile.read(file).replace("\uFEFF", "").lines().map(String::strip).toList();
         List<ArchiveKey> keys = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);

@@ -32,7 +32,7 @@ public sealed interface BucketStore {
                             + " is not a directory, the URL of an S3 server, or s3:// alone for Amazon S3; the key buckets names the buckets");
         }
         return text.contains("://")
-                ? new Server(Optional.of(ArchiveSettings.endpoint(text)))
+                ? new Server(Optional.of(Parsers.s3Endpoint(text)))
                 : new Directory(toPath.apply(text));
     }
 }

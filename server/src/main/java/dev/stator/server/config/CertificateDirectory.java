@@ -22,7 +22,7 @@ public record CertificateDirectory(Path path) {
      * @throws ConfigException if it cannot be read
      */
     public String authorityText() {
-        return ConfigFile.text(authority());
+        return TextFile.read(authority());
     }
 
     /** Signs certificates; nodes do not need it. */

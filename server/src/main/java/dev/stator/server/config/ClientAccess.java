@@ -44,6 +44,18 @@ public record ClientAccess(
         this(credentials, credentialsFile, region, tls, true, WebOrigins.ANY);
     }
 
+    /** Reads the file of credentials, if the settings name one. */
+    static ClientAccess of(Settings settings) {
+        Optional<Path> file = settings.get(Setting.CREDENTIALS_FILE);
+        return new ClientAccess(
+                file.map(CredentialsFile::read).orElse(settings.get(Setting.CREDENTIALS)),
+                file,
+                settings.get(Setting.REGION),
+                settings.get(Setting.TLS),
+                settings.get(Setting.CONSOLE),
+                settings.get(Setting.CORS));
+    }
+
     public ClientAccess withoutConsole() {
         return new ClientAccess(credentials, credentialsFile, region, tls, false, cors);
     }

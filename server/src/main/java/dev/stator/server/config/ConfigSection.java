@@ -1,6 +1,8 @@
 package dev.stator.server.config;
 
 import dev.stator.interchange.TypedText;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -127,23 +129,13 @@ final class ConfigSection {
         return parsed(key, parse).orElseThrow(() -> missing(key));
     }
 
-    Optional<Integer> integer(String key, int min, int max) {
-        return parsed(
-                key,
-                text -> {
-                    boolean digits = text.matches("-?[0-9]{1,18}");
-                    long value = digits ? Long.parseLong(text) : 0;
-                    if (!digits || value < min || value > max) {
-                        throw new ConfigException(
-                                "'"
-                                        + text
-                                        + "' is not a whole number between "
-                                        + min
-                                        + " and "
-                                        + max);
-                    }
-                    return (int) value;
-                });
+    /** Takes a relative path from the directory of the file. */
+    Path path(String text) {
+        try {
+            return Path.of(fileName).toAbsolutePath().resolveSibling(text).normalize();
+        } catch (InvalidPathException e) {
+            throw new ConfigException("'" + text + "' is not a path: " + e.getReason());
+        }
     }
 
     Optional<Boolean> bool(String key) {

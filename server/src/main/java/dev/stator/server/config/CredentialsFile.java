@@ -6,6 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -28,8 +29,7 @@ public final class CredentialsFile {
      */
     public static List<Credential> read(Path file) {
         String name = file.toString();
-        YamlNode.Mapping content =
-                YamlDocument.parseList(ConfigFile.text(file), name, "credentials");
+        YamlNode.Mapping content = YamlDocument.parseList(TextFile.read(file), name, "credentials");
         ConfigSection top = new ConfigSection(content, name, "");
         List<Credential> credentials = credentials(top);
         top.refuseOtherKeys();
@@ -39,7 +39,22 @@ public final class CredentialsFile {
         return credentials;
     }
 
-    static List<Credential> credentials(ConfigSection top) {
+    /** Reads the list in the configuration file. */
+    static Optional<List<Credential>> inline(ConfigSection top, String key) {
+        List<Credential> credentials = credentials(top);
+        if (!top.has(key)) {
+            return Optional.empty();
+        }
+        if (top.has(Setting.CREDENTIALS_FILE.key())) {
+            throw top.refuse(key, "contradicts " + Setting.CREDENTIALS_FILE.key());
+        }
+        if (credentials.isEmpty()) {
+            throw top.refuse(key, "names no access key; leave the key out to accept every one");
+        }
+        return Optional.of(credentials);
+    }
+
+    private static List<Credential> credentials(ConfigSection top) {
         List<Credential> credentials = new ArrayList<>();
         Set<String> keys = new LinkedHashSet<>();
         for (ConfigSection section : top.sections("credentials", CREDENTIALS_MAX)) {

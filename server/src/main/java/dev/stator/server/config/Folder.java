@@ -56,16 +56,24 @@ public enum Folder {
     <T> Optional<T> read(
             ConfigSection section,
             String key,
-            Function<String, Path> toPath,
             BiFunction<String, Function<String, Path>, T> place) {
         return section.verbatim(
                 key,
                 text ->
                         place.apply(
-                                text.startsWith("$") && isInUse(toPath.apply(text))
+                                text.startsWith("$") && isInUse(section.path(text))
                                         ? text
                                         : ConfigSection.fromEnvironment(text),
-                                directory -> parse(directory, toPath)));
+                                directory -> parse(directory, section::path)));
+    }
+
+    /**
+     * Only the process that uses a data directory can tell what it holds, and what its variable is.
+     */
+    static Optional<Path> readData(ConfigSection section, String key, boolean isUsed) {
+        return isUsed
+                ? DATA.read(section, key, (text, toPath) -> toPath.apply(text))
+                : section.verbatim(key, section::path);
     }
 
     /** Refuses a text that is hardly a directory, unless it is in use as one. */

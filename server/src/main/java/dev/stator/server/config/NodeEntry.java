@@ -25,16 +25,4 @@ public record NodeEntry(
     public NodeEntry(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
         this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
     }
-
-    /** The same as the flags of its process want it. */
-    NodeEntry with(NodeFlags flags) {
-        return new NodeEntry(
-                name,
-                zone,
-                rpc,
-                http,
-                flags.dataDir().orElse(dataDir),
-                flags.roles().orElse(roles),
-                rack);
-    }
 }

@@ -11,6 +11,13 @@ import java.util.Optional;
  */
 public record RpcTlsConfig(
         CertificateDirectory certificates, Optional<String> keyPassword, boolean required) {
+    static RpcTlsConfig read(ConfigSection section) {
+        return new RpcTlsConfig(
+                new CertificateDirectory(section.requiredParsed("certificates", section::path)),
+                section.text("keyPassword"),
+                section.bool("required").orElse(true));
+    }
+
     @Override
     public String toString() {
         return "RpcTlsConfig[" + certificates.path() + ", required=" + required + "]";

@@ -17,7 +17,7 @@ public record S3Access(
         PATH,
         HOST;
 
-        public static Addressing parse(String text) {
+        static Addressing parse(String text) {
             return switch (text) {
                 case "path" -> PATH;
                 case "host" -> HOST;
@@ -26,28 +26,26 @@ public record S3Access(
         }
     }
 
-    /** Reads the keys that begin with the subject. */
-    static S3Access read(ConfigSection top, String subject) {
+    public static S3Access ofArchive(Settings settings) {
         return new S3Access(
-                top.parsed(subject + "Profile", S3Access::name),
-                top.parsed(subject + "Region", S3Access::name),
-                top.parsed(subject + "Addressing", Addressing::parse));
+                settings.get(Setting.ARCHIVE_PROFILE),
+                settings.get(Setting.ARCHIVE_REGION),
+                settings.get(Setting.ARCHIVE_ADDRESSING));
+    }
+
+    public static S3Access ofBuckets(Settings settings) {
+        return new S3Access(
+                settings.get(Setting.BUCKET_PROFILE),
+                settings.get(Setting.BUCKET_REGION),
+                settings.get(Setting.BUCKET_ADDRESSING));
     }
 
     /** Checks the name of a profile or a region. Other stores than Amazon's have any regions. */
-    public static String name(String text) {
+    static String name(String text) {
         if (!text.matches("\\p{Graph}{1,128}")) {
             throw new ConfigException(
                     "'" + text + "' is not a name of 1 to 128 ASCII characters without spaces");
         }
         return text;
-    }
-
-    /** Returns these settings, completed by those of the file. */
-    public S3Access over(S3Access ofFile) {
-        return new S3Access(
-                profile.or(ofFile::profile),
-                region.or(ofFile::region),
-                addressing.or(ofFile::addressing));
     }
 }

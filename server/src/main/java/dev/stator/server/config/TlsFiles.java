@@ -16,6 +16,13 @@ public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword)
         this(certificate, key, Optional.empty());
     }
 
+    static TlsFiles read(ConfigSection section) {
+        return new TlsFiles(
+                section.requiredParsed("certificate", section::path),
+                section.requiredParsed("key", section::path),
+                section.text("keyPassword"));
+    }
+
     @Override
     public String toString() {
         return "TlsFiles[" + certificate + ", " + key + "]";
@@ -31,7 +38,7 @@ public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword)
      * @throws ConfigException if it cannot be read
      */
     public String certificateText() {
-        return ConfigFile.text(certificate);
+        return TextFile.read(certificate);
     }
 
     /**
@@ -40,6 +47,6 @@ public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword)
      * @throws ConfigException if it cannot be read
      */
     public String keyText() {
-        return ConfigFile.text(key);
+        return TextFile.read(key);
     }
 }

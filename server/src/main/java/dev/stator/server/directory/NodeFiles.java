@@ -1,6 +1,7 @@
 package dev.stator.server.directory;
 
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
@@ -10,7 +11,6 @@ import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.Room;
 import dev.stator.server.runtime.SpaceKeeper;
 import dev.stator.server.runtime.SpoolDirectory;
-import dev.stator.server.runtime.StreamProperties;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -70,7 +71,7 @@ public final class NodeFiles implements AutoCloseable {
     private static final long CHANGES_IN_MEMORY_BYTES = 64L << 20;
 
     private static final boolean LOSES_UNSYNCED =
-            "lost".equals(System.getProperty("stator.unsynced"));
+            JavaProperty.UNSYNCED.text().equals(Optional.of("lost"));
 
     private final Disk disk;
     private final Optional<DataDirectory> locked;
@@ -182,7 +183,7 @@ public final class NodeFiles implements AutoCloseable {
         if (!LOSES_UNSYNCED) {
             return disk;
         }
-        boolean omitted = "omitted".equals(System.getProperty("stator.logSync"));
+        boolean omitted = JavaProperty.LOG_SYNC.text().equals(Optional.of("omitted"));
         return new VolatileDisk(
                 disk,
                 omitted ? VolatileDisk.Syncs.ALL_BUT_PAGES : VolatileDisk.Syncs.ALL,
@@ -191,8 +192,8 @@ public final class NodeFiles implements AutoCloseable {
 
     /** Wraps the disk for tests: it is slow while the file of {@code -Dstator.slowDisk} exists. */
     private static Disk withDelays(Disk disk) {
-        String control = System.getProperty("stator.slowDisk");
-        return control == null ? disk : new SlowDisk(disk, Path.of(control));
+        Optional<String> control = JavaProperty.SLOW_DISK.text();
+        return control.isEmpty() ? disk : new SlowDisk(disk, Path.of(control.get()));
     }
 
     /** Returns whether a directory is missing or holds nothing that could be lost. */
@@ -340,13 +341,14 @@ public final class NodeFiles implements AutoCloseable {
      * @param onLoss receives a description of each loss of changes
      */
     public ChangeLog openChanges(Consumer<String> onLoss) throws IOException {
-        long budgetMiB = Long.getLong("stator.changeLog.budgetMiB", 0);
+        long budgetMiB = JavaProperty.CHANGE_LOG_MIB.givenNumber().orElse(0L);
+        long keptMillis = TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION_SECONDS.number());
         long budgetBytes = budgetMiB > 0 ? budgetMiB << 20 : changesBudgetBytes();
         Disk directory = hostReplicas ? disk.subdirectory(CHANGES_DIRECTORY) : new MemoryDisk();
         return ChangeLog.open(
                 directory,
                 identity.recorded().id(),
-                ChangeLogOptions.keeping(StreamProperties.periods().retentionMillis(), budgetBytes),
+                ChangeLogOptions.keeping(keptMillis, budgetBytes),
                 onLoss);
     }
 

@@ -12,6 +12,8 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.frontend.ClientListener;
 import dev.stator.server.frontend.Routers;
@@ -66,7 +68,8 @@ public final class EmbeddedCluster implements RunningServer {
     private static final long INDEX_POLL_MILLIS = 10;
     private static final int INDEX_POLLS_MAX = 3_000;
 
-    private final MemoryBudget memory;
+    private final Settings settings;
+private final MemoryBudget memory;
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
     private final Optional<Buckets> buckets;
@@ -86,13 +89,14 @@ public final class EmbeddedCluster implements RunningServer {
     private final Optional<MetricsEndpoint> metrics;
 
     public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
-        this.memory =
+        this.settings = config.settings();
+this.memory =
                 ProcessMemory.budget(
                         EmbeddedConfig.ZONES.size(),
                         config.data() instanceof DataLocation.Directory);
         this.buckets = Buckets.of(config);
-        this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
-        this.throttling = new KnownThrottling(config.throttling());
+        this.archive = ProcessArchive.ofEmbedded(settings, config.data(), memory);
+        this.throttling = new KnownThrottling(settings.get(Setting.THROTTLING));
         this.zones = new ZoneDirectories(config.data());
         Thread loader =
                 Thread.ofPlatform()
@@ -126,14 +130,14 @@ public final class EmbeddedCluster implements RunningServer {
             loader.join();
             this.nodes =
                     new EmbeddedNodes(
-                            zones, genesis, shared(routers, config.scrub()), this::allStopped);
+                            zones, genesis, shared(routers), this::allStopped);
             nodes.start();
             this.health = watchHealth(cluster, routers);
             this.metrics =
-                    config.metrics().isPresent()
+                    settings.has(Setting.METRICS)
                             ? Optional.of(
                                     ProcessMetrics.listen(
-                                            config.metrics().get(),
+                                            settings.get(Setting.METRICS).orElseThrow(),
                                             http,
                                             health,
                                             List.copyOf(zones.lost().keySet()),
@@ -170,7 +174,7 @@ public final class EmbeddedCluster implements RunningServer {
         watch.start(
                 new Watch.Place(directory, 0, false, List::of),
                 genesis.clusterId(),
-                config.alarms().webhooks());
+                settings.get(Setting.ALARM_WEBHOOKS));
     }
 
     private HealthWatch watchHealth(List<ClusterNode> cluster, Routers routers) {
@@ -195,7 +199,7 @@ public final class EmbeddedCluster implements RunningServer {
      */
     private void checkListeners(EmbeddedConfig config) throws StartException {
         try {
-            StartFailures.checkListeners(config.http(), config.access(), config.metrics());
+            StartFailures.checkListeners(config.http(), config.access(), settings.get(Setting.METRICS));
         } catch (StartException cannotListen) {
             zones.refuseIfInUse();
             throw cannotListen;
@@ -234,7 +238,7 @@ public final class EmbeddedCluster implements RunningServer {
      * Returns what the nodes share. All routers are in this process, so they see a changed table as
      * soon as a MemDS node confirms it.
      */
-    private EmbeddedNodes.Shared shared(Routers routers, ScrubLimits scrub) {
+    private EmbeddedNodes.Shared shared(Routers routers) {
         int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
         return new EmbeddedNodes.Shared(
                 transport,
@@ -242,8 +246,7 @@ public final class EmbeddedCluster implements RunningServer {
                 indexes,
                 nodeThreads(shards),
                 shards,
-                memory,
-                scrub,
+                memory, settings,
                 archive,
                 new JobPorts(routers.loads(watchLoop), buckets),
                 throttling,

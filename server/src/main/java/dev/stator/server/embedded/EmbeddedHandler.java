@@ -2,6 +2,7 @@ package dev.stator.server.embedded;
 
 import dev.stator.model.error.ApiError;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Setting;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
 import java.util.LinkedHashSet;
@@ -29,7 +30,7 @@ final class EmbeddedHandler implements ApiHandler {
 
     EmbeddedHandler(ApiHandler routers, EmbeddedConfig config) {
         this.routers = routers;
-        asDynamoDbLocal = config.asDynamoDbLocal();
+        asDynamoDbLocal = config.settings().get(Setting.AS_DYNAMODB_LOCAL);
         isSeeded = config.seed().isEmpty();
     }
 

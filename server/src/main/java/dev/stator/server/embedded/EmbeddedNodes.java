@@ -7,6 +7,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.config.Settings;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.embedded.SideBySide.Outcome;
 import dev.stator.server.formation.Genesis;
@@ -70,7 +71,7 @@ final class EmbeddedNodes implements AutoCloseable {
             List<? extends LoopHost> threads,
             int shards,
             MemoryBudget memory,
-            ScrubLimits scrub,
+            Settings settings,
             ProcessArchive archive,
             JobPorts jobs,
             KnownThrottling throttling,
@@ -205,7 +206,7 @@ final class EmbeddedNodes implements AutoCloseable {
                         Optional.of(shared.indexes()),
                         news,
                         shared.memory(),
-                        shared.scrub(),
+                        shared.settings(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
                         shared.jobs(),
                         shared.throttling(),

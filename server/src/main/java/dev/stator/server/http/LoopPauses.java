@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.server.config.JavaProperty;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class LoopPauses {
     static final long PAUSE_NANOS =
             TimeUnit.MILLISECONDS.toNanos(
-                    Math.max(1_000, Long.getLong("stator.router.pauseMillis", 2_000)));
+                    Math.max(1_000, JavaProperty.ROUTER_PAUSE_MILLIS.number()));
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int LOOKS = 20;

@@ -43,7 +43,7 @@ public final class ClusterEntry {
     /** Begins a run in the directory. Nothing is written before the start has passed its check. */
     public NodeFiles openFiles() throws StartException, IOException, InterruptedException {
         Optional<JoinMessage.Welcome> welcome = Optional.empty();
-        if (config.whenEmpty().mayBeRefilled() && directory.isUnused()) {
+        if (config.mayBeRefilled() && directory.isUnused()) {
             welcome = new DiskReplacement(config, directory, hellos, check).run(rpc);
         } else {
             isUnlisted = check.run() == Standing.UNLISTED;
@@ -66,8 +66,7 @@ public final class ClusterEntry {
     }
 
     private boolean joins(Disk disk, NodeId self) throws IOException {
-        return config.whenEmpty().mayJoin()
-                && (isUnlisted || ClusterJoin.isNeeded(config, disk, self));
+        return config.mayJoin() && (isUnlisted || ClusterJoin.isNeeded(config, disk, self));
     }
 
     /**

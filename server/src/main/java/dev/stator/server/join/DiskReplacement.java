@@ -218,7 +218,7 @@ final class DiskReplacement {
 
     /** Returns whether the node was no member of a cluster. */
     private boolean isNew() {
-        return config.whenEmpty().mayJoin()
+        return config.mayJoin()
                 ? strangerInRound > 0 && round > strangerInRound + ROUNDS_OF_GRACE
                 : told.isEmpty() && unformed.containsAll(missing());
     }
@@ -230,7 +230,7 @@ final class DiskReplacement {
      */
     private String ownAddress() {
         boolean mayBeRead = welcome.isPresent() || standing == Standing.UNLISTED;
-        boolean tells = config.whenEmpty().mayJoin() || (mayBeRead && round % 2 == 0);
+        boolean tells = config.mayJoin() || (mayBeRead && round % 2 == 0);
         return tells ? config.self().rpc().toString() : "";
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.config.Setting;
 import dev.stator.server.formation.Inquiry.Activity;
 import dev.stator.server.formation.Inquiry.InCluster;
 import dev.stator.storage.identity.RunHistory;
@@ -144,12 +145,12 @@ record StartRules(
     }
 
     private Optional<String> stoppedNamesake(ClusterNode namesake) {
-        if (config.whenEmpty().mayBeRefilled() && isUnused) {
+        if (config.mayBeRefilled() && isUnused) {
             return namesake.zone().equals(self().zone())
                     ? Optional.empty()
                     : Optional.of(otherZone(namesake, self().zone()));
         }
-        if (config.whenEmpty().mayJoin() && !namesake.roles().hostReplicas()) {
+        if (config.mayJoin() && !namesake.roles().hostReplicas()) {
             return Optional.empty(); // The control plane gives such a name to a new directory.
         }
         return Optional.of(
@@ -163,14 +164,14 @@ record StartRules(
     }
 
     private Optional<String> unknownName(InCluster newest) {
-        if (!config.whenEmpty().mayJoin()) {
+        if (!config.mayJoin()) {
             return Optional.of(
                     membership.isPresent()
                             ? takenOut(config.name())
                             : "node '%s' belongs to a cluster that has no node '%s': correct the name, or add --join for a new node"
                                     .formatted(newest.name(), config.name()));
         }
-        if (newest.zones().contains(self().zone()) || config.addsZone()) {
+        if (newest.zones().contains(self().zone()) || config.settings().get(Setting.NEW_ZONE)) {
             return Optional.empty();
         }
         return Optional.of(

@@ -2,13 +2,13 @@ package dev.stator.server.node;
 
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.Setting;
 import dev.stator.server.formation.Genesis;
 
 /** Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice. */
 public final class ShardCount {
-    private static final String PROPERTY = "stator.shards";
-
     /** A shard needs one thread in each of three nodes, and as many for HTTP, logs and stores. */
     private static final int PROCESSORS_OF_EMBEDDED_SHARD = 6;
 
@@ -20,18 +20,13 @@ public final class ShardCount {
 
     private ShardCount() {}
 
-    /** Throws an IllegalArgumentException if the property is not a valid number of shards. */
-    public static void checkProperty() {
-        orElse(1);
-    }
-
     /**
      * Returns the largest number of shards that a node accepts for a new cluster. A node that holds
      * the feature level back offers one, so that it can return to a version with one shard. A node
      * without replicas accepts any number, because its shards are idle.
      */
     public static int offered(NodeConfig config, int processors) {
-        if (config.featureLevel().orElse(FeatureLevel.HIGHEST) < FeatureLevel.SHARDS_CHOSEN) {
+        if (config.settings().get(Setting.FEATURE_LEVEL) < FeatureLevel.SHARDS_CHOSEN) {
             return 1;
         }
         return orElse(
@@ -54,10 +49,6 @@ public final class ShardCount {
     }
 
     private static int orElse(int usual) {
-        String text = System.getProperty(PROPERTY, Integer.toString(usual));
-        if (!text.matches("[1-9][0-9]?") || GroupId.SHARDS_MAX % Integer.parseInt(text) != 0) {
-            throw new IllegalArgumentException(PROPERTY + " is none of 1, 2, 4, 8 and 16: " + text);
-        }
-        return Integer.parseInt(text);
+        return JavaProperty.SHARDS.givenNumber().map(Long::intValue).orElse(usual);
     }
 }

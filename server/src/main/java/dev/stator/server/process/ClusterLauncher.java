@@ -1,15 +1,14 @@
 package dev.stator.server.process;
 
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.embedded.EmbeddedCluster;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
-import dev.stator.server.node.ShardCount;
-import dev.stator.server.runtime.SplitProperties;
-import dev.stator.server.runtime.StreamProperties;
+import java.util.Optional;
 
 /** Starts clusters: all nodes in this process, or this process as one node. */
 public final class ClusterLauncher implements ServerLauncher {
@@ -27,12 +26,11 @@ public final class ClusterLauncher implements ServerLauncher {
 
     /** Rejects invalid system properties before anything is opened. */
     private static void checkProperties() throws StartException {
-        try {
-            ShardCount.checkProperty();
-            SplitProperties.limits();
-            StreamProperties.periods();
-        } catch (IllegalArgumentException e) {
-            throw new StartException(new StartFailure.Other("-D" + e.getMessage()));
+        for (JavaProperty property : JavaProperty.values()) {
+            Optional<String> problem = property.problem();
+            if (problem.isPresent()) {
+                throw new StartException(new StartFailure.Other(problem.get()));
+            }
         }
     }
 }

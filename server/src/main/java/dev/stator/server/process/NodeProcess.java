@@ -23,6 +23,8 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.canary.Canaries;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
@@ -91,6 +93,7 @@ final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
     private final NodeConfig config;
+private final Settings settings;
     private final int processors;
     private final MemoryBudget memory;
     private final NodeSecurity security;
@@ -136,13 +139,14 @@ final class NodeProcess implements RunningServer {
         this.processors = processors;
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
+this.settings = config.settings();
         this.watch = new Watch(config.name());
         this.silentNodes =
                 new SilentNodes(
                         lost -> routers.ifPresent(all -> all.disconnected(lost)),
                         watch.alarms()::noteFailover);
         this.buckets = Buckets.of(config);
-        this.archive = ProcessArchive.ofNode(config.archive());
+        this.archive = ProcessArchive.ofNode(settings);
         this.security = NodeSecurity.start(config);
         parts.push(security);
         try {
@@ -165,7 +169,7 @@ final class NodeProcess implements RunningServer {
         MultiThreadIoEventLoopGroup group = threads.rpc();
         RpcServer rpc = listenForNodes(group);
         parts.push(rpc);
-        StartFailures.checkListeners(config.self().http(), config.access(), config.metrics());
+        StartFailures.checkListeners(config.self().http(), config.access(), settings.get(Setting.METRICS));
         ClusterEntry entry =
                 new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
         NodeFiles files = entry.openFiles();
@@ -220,7 +224,7 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
-        KnownThrottling throttling = new KnownThrottling(config.throttling(), levels::inForce);
+        KnownThrottling throttling = new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
         Routers own = newRouters(self, nodes, levels, transport, throttling);
         routers = Optional.of(own);
         News news = new News(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
@@ -232,7 +236,7 @@ final class NodeProcess implements RunningServer {
         node = Optional.of(runtime);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
         ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
-        if (config.hasCanaries()) {
+        if (settings.get(Setting.CANARIES)) {
             canaries =
                     Optional.of(
                             new Canaries(
@@ -318,15 +322,10 @@ final class NodeProcess implements RunningServer {
                                 ShardCount.ofNode(genesis),
                                 Timing.DEFAULT,
                                 new RouterCaches(
-                                        own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
-                                memory)
-                        .with(news)
-                        .with(news.throttling(), own.meter())
-                        .with(config.scrub())
-                        .withArchive(
-                                archive.map(opened -> opened.accessOf(genesis.clusterId())),
-                                new JobPorts(own.loads(threads.rpc().next()), buckets)),
-                files,
+                                        own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS), Optional.empty(),
+                                news, memory, settings, archive.map(opened -> opened.accessOf(genesis.clusterId())),
+new JobPorts(own.loads(threads.rpc().next()), buckets), news.throttling(), own.meter()),
+files,
                 transport,
                 threads.ofLoops(),
                 this::nodeFailed);
@@ -347,7 +346,7 @@ final class NodeProcess implements RunningServer {
                         mayFollowOlder,
                         health::unheard),
                 genesis.clusterId(),
-                config.alarms().webhooks());
+                settings.get(Setting.ALARM_WEBHOOKS));
     }
 
     private HealthWatch watchHealth(
@@ -382,10 +381,10 @@ final class NodeProcess implements RunningServer {
                     CertificateMetrics.addTo(all, server);
                 };
         watch.alarms().add(new FaultWatch(health, faults));
-        if (config.metrics().isPresent()) {
+        if (settings.has(Setting.METRICS)) {
             MetricsEndpoint endpoint =
                     ProcessMetrics.listen(
-                            config.metrics().get(),
+                            settings.get(Setting.METRICS).orElseThrow(),
                             server,
                             health,
                             List.of(),
@@ -429,8 +428,7 @@ final class NodeProcess implements RunningServer {
      * directory's level.
      */
     private int offeredLevel(NodeFiles files) {
-        int held = config.featureLevel().orElse(FeatureLevel.HIGHEST);
-        return Math.max(held, files.featureLevel());
+        return Math.max(settings.get(Setting.FEATURE_LEVEL), files.featureLevel());
     }
 
     private record News(

@@ -3,6 +3,7 @@ package dev.stator.server.process;
 import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.RpcTlsConfig;
+import dev.stator.server.config.Setting;
 import dev.stator.server.rpc.RpcTls;
 import dev.stator.server.tls.NodeCertificate;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ final class NodeSecurity implements AutoCloseable {
 
     /** Reads the files. Throws a ConfigException if they are invalid. */
     static NodeSecurity start(NodeConfig config) {
-        Optional<RpcTlsConfig> configured = config.rpcTls();
+        Optional<RpcTlsConfig> configured = config.settings().get(Setting.RPC_TLS);
         if (configured.isEmpty()) {
             InetAddress address = config.self().rpc().resolve().getAddress();
             if (address != null && !address.isLoopbackAddress()) {

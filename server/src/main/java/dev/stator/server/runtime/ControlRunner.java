@@ -5,6 +5,7 @@ import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
@@ -18,10 +19,12 @@ import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.transport.Transport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -74,7 +77,7 @@ public final class ControlRunner implements EventLoop.Owner {
                         Address.admin(plan.self()),
                         plan.founders(),
                         AdminPeriods.of(plan.caches().routerCacheNanos())
-                                .withStreams(StreamProperties.periods()),
+                                .withStreams(streamPeriods()),
                         transport::send,
                         new Host(
                                 plan.news(),
@@ -92,7 +95,11 @@ public final class ControlRunner implements EventLoop.Owner {
                                 archive));
     }
 
-    /** Fails the loop, and with it the node. */
+    private static StreamPeriods streamPeriods() {
+return new StreamPeriods(TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION_SECONDS.number()), TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_SHARD_SECONDS.number()));
+}
+
+/** Fails the loop, and with it the node. */
     private void jobsFailed(Throwable cause) {
         loop.execute(() -> {
             throw new IllegalStateException("the worker of jobs has failed", cause);
@@ -114,7 +121,7 @@ public final class ControlRunner implements EventLoop.Owner {
             implements AdminHost {
         @Override
         public long incrementMillisMin() {
-            return Long.getLong("stator.incrementMillisMin", INCREMENT_MILLIS_MIN);
+            return JavaProperty.INCREMENT_MILLIS_MIN.number();
         }
 
         @Override

@@ -1,14 +1,19 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ArchiveAccess;
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What a node is started with.
@@ -29,7 +34,7 @@ public record NodePlan(
         Optional<IndexProgress> indexes,
         ClusterNews news,
         MemoryBudget memory,
-        ScrubLimits scrub,
+        Settings settings,
         Optional<ArchiveAccess> archive,
         JobPorts jobs,
         KnownThrottling throttling,
@@ -39,7 +44,7 @@ public record NodePlan(
         founders = List.copyOf(founders);
     }
 
-    /** In a cluster of several processes. */
+    /** For a node on its own: it has the default settings, and no archive or jobs. */
     public NodePlan(
             String name,
             NodeId self,
@@ -58,71 +63,25 @@ public record NodePlan(
                 Optional.empty(),
                 ClusterNews.NONE,
                 memory,
-                ScrubLimits.DEFAULT,
+                Settings.NONE,
                 Optional.empty(),
                 JobPorts.NONE,
                 new KnownThrottling(ThrottlingMode.OFF),
                 new ProcessMeter(List.of()));
     }
 
-    public NodePlan with(ClusterNews others) {
-        return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                others,
-                memory,
-                scrub,
-                archive,
-                jobs,
-                throttling,
-                meter);
+    public ScrubLimits scrub() {
+        return new ScrubLimits(
+                settings.get(Setting.SCRUB_PERIOD).toMillis(),
+                (long) settings.get(Setting.SCRUB_RATE_MIB) << 20,
+                ScrubLimits.DEFAULT.rangeBytes());
     }
 
-    public NodePlan with(ScrubLimits limits) {
-        return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                news,
-                memory,
-                limits,
-                archive,
-                jobs,
-                throttling,
-                meter);
-    }
-
-    public NodePlan with(KnownThrottling known, ProcessMeter counts) {
-        return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
-                jobs, known, counts);
-    }
-
-    public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
-        return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                news,
-                memory,
-                scrub,
-                access,
-                port,
-                throttling,
-                meter);
+    static SplitLimits splitLimits() {
+        return new SplitLimits(
+                JavaProperty.SPLIT_SIZE_BYTES.number(),
+                JavaProperty.SPLIT_WRITES_PER_SECOND.number(),
+                TimeUnit.MILLISECONDS.toNanos(JavaProperty.SPLIT_WINDOW_MILLIS.number()));
     }
 
     /**

@@ -18,6 +18,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.JavaProperty;
 import dev.stator.server.transport.Transport;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -47,9 +48,6 @@ public final class RouterRunner {
 
     private static final long LATE_FLUSH_NANOS = MILLISECONDS.toNanos(2_000);
     private static final long HAND_OVER_NANOS = MILLISECONDS.toNanos(900);
-
-    /** For measurements: how often routers lose their caches. */
-    private static final @Nullable Long FLUSH_MILLIS = Long.getLong("stator.router.flushMillis");
 
     private final EventLoop loop;
     private final LongSupplier clock;
@@ -108,9 +106,10 @@ public final class RouterRunner {
                                 transport.send(envelope);
                             }
                         });
-        if (FLUSH_MILLIS != null) {
-            router.flushCachesEvery(MILLISECONDS.toNanos(FLUSH_MILLIS));
-        }
+        JavaProperty.ROUTER_FLUSH_MILLIS
+                .givenNumber()
+                .map(MILLISECONDS::toNanos)
+                .ifPresent(router::flushCachesEvery);
         scheduleTick();
     }
 

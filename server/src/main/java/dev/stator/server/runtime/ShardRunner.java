@@ -154,7 +154,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     private final ShardGets gets;
     private final Optional<ShardScrub> scrub;
     private final ShardCalls clientCalls;
-    private final SplitLimits splitLimits = SplitProperties.limits();
+    private final SplitLimits splitLimits = NodePlan.splitLimits();
 
     /** Of the present batch of tasks. Owned by the loop. */
     private final List<Envelope> unsent = new ArrayList<>();

@@ -8,7 +8,7 @@ import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Credential;
-import dev.stator.server.config.EmbeddedFlags;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.StartException;
 import dev.stator.storage.archive.objects.StoreCalls;
 import dev.stator.storage.transfer.Bucket;
@@ -36,16 +36,9 @@ class BucketsTest {
     @TempDir private Path directory;
 
     private Optional<Buckets> configured(String text) throws StartException {
-        EmbeddedFlags none =
-                new EmbeddedFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false,
-                        Optional.empty());
         return Buckets.of(
                 ConfigFile.parse("dataDir: data\n" + text, directory.resolve("stator.yaml"))
-                        .embedded(none));
+                        .embedded(Settings.NONE));
     }
 
     private static BucketPath path(String bucket) {

@@ -8,6 +8,7 @@ import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.Setting;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
@@ -47,7 +48,7 @@ class StatorCommandTest {
         @Override
         public RunningServer start(EmbeddedConfig config) throws StartException {
             embedded = config;
-            metrics = config.metrics().map(Endpoint::resolve);
+            metrics = config.settings().get(Setting.METRICS).map(Endpoint::resolve);
             return serverAt(config.http());
         }
 
@@ -113,6 +114,7 @@ class StatorCommandTest {
         assertThat(execute("start")).isZero();
 
         assertThat(launcher.embedded)
+                .usingRecursiveComparison()
                 .isEqualTo(
                         new EmbeddedConfig(
                                 new Endpoint("localhost", 8000),
@@ -150,10 +152,10 @@ class StatorCommandTest {
         String file = Files.writeString(dir.resolve("s.yaml"), "throttling: report").toString();
 
         assertThat(execute("start", "--config", file)).isZero();
-        assertThat(Objects.requireNonNull(launcher.embedded).throttling())
+        assertThat(Objects.requireNonNull(launcher.embedded).settings().get(Setting.THROTTLING))
                 .isEqualTo(ThrottlingMode.REPORT);
         assertThat(execute("start", "--config", file, "--throttling=provisioned")).isZero();
-        assertThat(Objects.requireNonNull(launcher.embedded).throttling())
+        assertThat(Objects.requireNonNull(launcher.embedded).settings().get(Setting.THROTTLING))
                 .isEqualTo(ThrottlingMode.PROVISIONED);
     }
 
@@ -209,13 +211,15 @@ class StatorCommandTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "start --port x       | Invalid value for option '--port': 'x' is not an int; see 'stator start --help'",
-                "start --port 70000   | port 70000 is not between 0 and 65535",
-                "start --host a/b     | 'a/b' is not a host name or an IP address",
+                "start --port x       | Invalid value for option '--port': 'x' is not a whole number between 0 and 65535; see 'stator start --help'",
+                "start --port 70000   | Invalid value for option '--port': '70000' is not a whole number between 0 and 65535; see 'stator start --help'",
+                "start --host a/b     | Invalid value for option '--host': 'a/b' is not a host name or an IP address; see 'stator start --help'",
                 "start --prot 1       | Unknown options: '--prot', '1' (did you mean '--port'?); see 'stator start --help'",
                 "start --in-memory --data-dir d | --in-memory and --data-dir exclude each other",
                 "start --config /absent/stator.yaml | /absent/stator.yaml: no such file",
                 "start --log-level loud | Invalid value for option '--log-level': 'loud' is not one of error, warn, info, debug, trace; see 'stator start --help'",
+                "verify --archive a --archive-addressing dns | Invalid value for option '--archive-addressing': 'dns' is neither path nor host; see 'stator verify --help'",
+                "node --config c --name n --role log --role memd | Invalid value for option '--role': 'memd' is not one of router, memds, storage, log; see 'stator node --help'",
                 "node --name n        | Missing required option: '--config=FILE'; see 'stator node --help'",
                 "strat                | 'strat' is not a command (did you mean 'start'?); see 'stator --help'",
                 "improt a.csv         | 'improt' is not a command (did you mean 'import'?); see 'stator --help'",
@@ -373,7 +377,7 @@ class StatorCommandTest {
         EmbeddedConfig config = Objects.requireNonNull(launcher.embedded);
         assertThat(config.http()).isEqualTo(new Endpoint("localhost", 8001));
         assertThat(config.data()).isEqualTo(new DataLocation.InMemory());
-        assertThat(config.asDynamoDbLocal()).isEqualTo(isWholeCommand);
+        assertThat(config.settings().get(Setting.AS_DYNAMODB_LOCAL)).isEqualTo(isWholeCommand);
         assertThat(err()).isEmpty();
     }
 
@@ -428,7 +432,7 @@ class StatorCommandTest {
         "start --archive=nas:/x",
         "start --bucket-store=off",
         "-dbPath ~/x",
-        "node --data-dir=$HOME/x",
+        "node --config=c --name=n --data-dir=$HOME/x",
         "start --seed=${SEED}"
     })
     void aFlagWhosePathWasMeantOtherwiseIsRefused(String line) {

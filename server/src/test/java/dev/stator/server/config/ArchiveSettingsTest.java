@@ -15,26 +15,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchiveSettingsTest {
     @TempDir private Path directory;
 
-    private static ArchiveSettings read(String text) {
+    private static Settings read(String text, Settings flags) {
         return ConfigFile.parse(text, Path.of("/etc/stator/stator.yaml"))
-                .embedded(EmbeddedFlags.NONE)
-                .archive();
+                .embedded(flags)
+                .settings();
+    }
+
+    private static Settings read(String text) {
+        return read(text, Settings.NONE);
     }
 
     @Test
     void theArchiveIsADirectoryBesideTheFileOrABucket() {
-        assertThat(read("archive: ../old").location())
+        assertThat(read("archive: ../old").get(Setting.ARCHIVE))
                 .contains(new ArchiveLocation.Directory(Path.of("/etc/old")));
-        assertThat(read("archive: s3://my.bucket").location())
+        assertThat(read("archive: s3://my.bucket").get(Setting.ARCHIVE))
                 .contains(new ArchiveLocation.Bucket("my.bucket", ""));
-        assertThat(read("archive: s3://bucket/a/b/").location())
+        assertThat(read("archive: s3://bucket/a/b/").get(Setting.ARCHIVE))
                 .contains(new ArchiveLocation.Bucket("bucket", "a/b/"));
     }
 
     @Test
     void flagsWinOneByOne() {
-        assertThat(read("archive: a").over(read("{archive: b, archiveSpool: 64}")))
-                .isEqualTo(read("{archive: a, archiveSpool: 64}"));
+        Settings settings =
+                read("{archive: b, archiveSpool: 64}", Settings.NONE.with(Setting.ARCHIVE, "a"));
+        assertThat(settings.get(Setting.ARCHIVE))
+                .contains(new ArchiveLocation.Directory(Path.of("a")));
+        assertThat(settings.get(Setting.ARCHIVE_SPOOL_MIB)).contains(64);
     }
 
     @ParameterizedTest
@@ -53,11 +60,10 @@ class ArchiveSettingsTest {
                 "archiveRegion: a b|not a name",
                 "archiveSpool: 1|not a number of MiB from 16",
                 "archiveSize: 1g|not a number of MiB",
-                "{archive: a, archiveSize: 64}|default archive only",
-                "archiveKeyFile: key|need the key archive"
+                "{archive: a, archiveSize: 64}|default archive only"
             })
     void aSettingThatCannotWorkIsRefused(String text, String cause) {
-        assertThatThrownBy(() -> read(text).checkedForNode())
+        assertThatThrownBy(() -> read(text))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(cause);
     }

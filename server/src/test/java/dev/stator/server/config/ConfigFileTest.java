@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigFileTest {
     private static final Path FILE = Path.of("/etc/stator/stator.yaml");
@@ -39,9 +41,71 @@ class ConfigFileTest {
               - {accessKeyId: second, secretAccessKey: another}
             """;
 
+    private static Settings flagsOf(String node) {
+        return Settings.NONE.with(Setting.NAME, node);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everySettingHasHelpAndANameOfItsOwn(Setting.Command command) {
+        List<Setting<?>> settings = Setting.of(command);
+        assertThat(settings).allSatisfy(setting -> assertThat(setting.help()).endsWith("."));
+        assertThat(settings.stream().flatMap(setting -> Stream.of(setting.key(), setting.flag())))
+                .filteredOn(name -> !name.isEmpty())
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void everyKeyOfStartReachesTheSettings(@TempDir Path dir) throws Exception {
+        Files.writeString(dir.resolve("keys.yaml"), "[{accessKeyId: a, secretAccessKey: b}]");
+        String first =
+                """
+                {host: a, port: 1, dataDir: d, inMemory: false, credentialsFile: keys.yaml, region: eu-west-1,
+                 tls: {certificate: c, key: k}, cors: [], console: false, metrics: 'a:2', scrubPeriod: 12h,
+                 scrubRate: 8, throttling: report, alarmWebhooks: ['http://a'], archive: 's3://bucket',
+                 archiveEndpoint: 'http://a', archiveProfile: p, archiveRegion: r, archiveAddressing: host,
+                 archiveKeyFile: k, archiveSpool: 64, bucketStore: b, bucketProfile: p, bucketRegion: r,
+                 bucketAddressing: host, buckets: [{name: abc, accounts: '123456789012'}]}
+                """;
+        String second = "{archiveSize: 64, credentials: [{accessKeyId: a, secretAccessKey: b}]}";
+        List<Settings> read =
+                Stream.of(first, second)
+                        .map(text ->
+                                ConfigFile.parse(text, dir.resolve("s.yaml"))
+                                        .embedded(Settings.NONE)
+                                        .settings())
+                        .toList();
+
+        assertThat(Setting.of(Setting.Command.START))
+                .filteredOn(setting -> read.stream().noneMatch(each -> each.has(setting)))
+                .map(Setting::key)
+                .containsOnly("");
+    }
+
+    @Test
+    void aKeyIsCheckedAlsoWhereItsFlagWinsButAnUnusedDataDirectoryIsNot() {
+        Settings flags = Settings.NONE.with(Setting.PORT, "1").with(Setting.DATA_DIR, "d");
+        assertThatThrownBy(() -> ConfigFile.parse("port: x", FILE).embedded(flags))
+                .hasMessageContaining("port: 'x'");
+        assertThat(ConfigFile.parse("dataDir: ${NO_SUCH_NAME}", FILE).embedded(flags).data())
+                .isEqualTo(new DataLocation.Directory(Path.of("d")));
+    }
+
+    @Test
+    void aNodeRefusesSettingsThatWouldHaveNoEffect() {
+        assertThatThrownBy(() ->
+                        ConfigFile.parse(CLUSTER + "archiveKeyFile: key", FILE)
+                                .node(flagsOf("beta")))
+                .hasMessageContaining("need the key archive");
+        assertThatThrownBy(() ->
+                        ConfigFile.parse(CLUSTER, FILE)
+                                .node(flagsOf("beta").with(Setting.NEW_ZONE, "true")))
+                .hasMessageEndingWith("add --join");
+    }
+
     @Test
     void emptyFileGivesTheDefaults() {
-        EmbeddedConfig config = ConfigFile.empty().embedded(EmbeddedFlags.NONE);
+        EmbeddedConfig config = ConfigFile.empty().embedded(Settings.NONE);
 
         assertThat(config.http()).isEqualTo(new Endpoint("localhost", 8000));
         assertThat(config.data()).isEqualTo(new DataLocation.Directory(Path.of("stator-data")));
@@ -53,7 +117,7 @@ class ConfigFileTest {
         for (int before = 1_010; before < 1_030; before++) {
             String text = "#" + "x".repeat(before) + "\uD83D\uDE00\nport: 9000\n";
 
-            assertThat(ConfigFile.parse(text, FILE).embedded(EmbeddedFlags.NONE).http().port())
+            assertThat(ConfigFile.parse(text, FILE).embedded(Settings.NONE).http().port())
                     .isEqualTo(9000);
         }
     }
@@ -69,7 +133,7 @@ class ConfigFileTest {
                                 dataDir: data/./here
                                 """,
                                 FILE)
-                        .embedded(EmbeddedFlags.NONE);
+                        .embedded(Settings.NONE);
 
         assertThat(config.http()).isEqualTo(new Endpoint("0.0.0.0", 9000));
         assertThat(config.data())
@@ -82,12 +146,10 @@ class ConfigFileTest {
 
         EmbeddedConfig config =
                 file.embedded(
-                        new EmbeddedFlags(
-                                Optional.of("127.0.0.9"),
-                                Optional.of(0),
-                                Optional.of(Path.of("elsewhere")),
-                                false,
-                                Optional.empty()));
+                        Settings.NONE
+                                .with(Setting.HOST, "127.0.0.9")
+                                .with(Setting.PORT, "0")
+                                .with(Setting.DATA_DIR, "elsewhere"));
 
         assertThat(config.http()).isEqualTo(new Endpoint("127.0.0.9", 0));
         assertThat(config.data()).isEqualTo(new DataLocation.Directory(Path.of("elsewhere")));
@@ -95,63 +157,41 @@ class ConfigFileTest {
 
     @Test
     void inMemoryOfEitherSideIsOverruledByTheFlagsOnly() {
-        EmbeddedFlags inMemory =
-                new EmbeddedFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        true,
-                        Optional.empty());
-        EmbeddedFlags dataDir =
-                new EmbeddedFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(Path.of("d")),
-                        false,
-                        Optional.empty());
+        Settings inMemory = Settings.NONE.with(Setting.IN_MEMORY, "true");
+        Settings dataDir = Settings.NONE.with(Setting.DATA_DIR, "d");
 
         assertThat(ConfigFile.parse("dataDir: x", FILE).embedded(inMemory).data())
                 .isEqualTo(new DataLocation.InMemory());
-        assertThat(ConfigFile.parse("inMemory: true", FILE).embedded(EmbeddedFlags.NONE).data())
+        assertThat(ConfigFile.parse("inMemory: true", FILE).embedded(Settings.NONE).data())
                 .isEqualTo(new DataLocation.InMemory());
         assertThat(ConfigFile.parse("inMemory: true", FILE).embedded(dataDir).data())
                 .isEqualTo(new DataLocation.Directory(Path.of("d")));
-        assertThatThrownBy(() ->
-                        new EmbeddedFlags(
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(Path.of("d")),
-                                true,
-                                Optional.empty()))
+        assertThatThrownBy(() -> ConfigFile.empty().embedded(inMemory.with(Setting.DATA_DIR, "d")))
                 .hasMessage("--in-memory and --data-dir exclude each other");
     }
 
     @Test
     void metricsAreToldWhereTheFileOrTheFlagSays() {
-        EmbeddedFlags port =
-                new EmbeddedFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false,
-                        Optional.of(9464));
+        Settings port = Settings.NONE.with(Setting.METRICS, "9464");
         ConfigFile file = ConfigFile.parse("metrics: 10.0.0.1:9000", FILE);
 
-        assertThat(ConfigFile.empty().embedded(EmbeddedFlags.NONE).metrics()).isEmpty();
-        assertThat(file.embedded(EmbeddedFlags.NONE).metrics())
+        assertThat(ConfigFile.empty().embedded(Settings.NONE).settings().get(Setting.METRICS))
+                .isEmpty();
+        assertThat(file.embedded(Settings.NONE).settings().get(Setting.METRICS))
                 .contains(new Endpoint("10.0.0.1", 9000));
-        assertThat(file.embedded(port).metrics()).contains(new Endpoint("127.0.0.1", 9464));
+        assertThat(file.embedded(port).settings().get(Setting.METRICS))
+                .contains(new Endpoint("127.0.0.1", 9464));
         assertThat(
                         ConfigFile.parse(CLUSTER + "metrics: 0.0.0.0:9000\n", FILE)
-                                .node("beta", Optional.empty(), Optional.empty())
-                                .metrics())
+                                .node(flagsOf("beta"))
+                                .settings()
+                                .get(Setting.METRICS))
                 .contains(new Endpoint("0.0.0.0", 9000));
     }
 
     @Test
     void clusterFileIsRead() {
-        NodeConfig config =
-                ConfigFile.parse(CLUSTER, FILE).node("beta", Optional.empty(), Optional.empty());
+        NodeConfig config = ConfigFile.parse(CLUSTER, FILE).node(flagsOf("beta"));
 
         assertThat(config.nodes())
                 .extracting(NodeEntry::name)
@@ -180,7 +220,7 @@ class ConfigFileTest {
                 keys,
                 "credentials: [{accessKeyId: k, secretAccessKey: s, sessionToken: t, expires: 2030-01-01T00:00:00Z, operator: true}]");
 
-        ClientAccess access = ConfigFile.read(file).embedded(EmbeddedFlags.NONE).access();
+        ClientAccess access = ConfigFile.read(file).embedded(Settings.NONE).access();
 
         assertThat(access.credentials())
                 .containsExactly(
@@ -211,18 +251,17 @@ class ConfigFileTest {
         Path keys = Files.writeString(dir.resolve("keys.yaml"), "credentials: []");
         ConfigFile file = ConfigFile.parse("credentialsFile: " + keys, FILE);
 
-        assertThatThrownBy(() -> file.embedded(EmbeddedFlags.NONE))
+        assertThatThrownBy(() -> file.embedded(Settings.NONE))
                 .hasMessage(keys + ":1: credentials: names no access key");
         Files.delete(keys);
-        assertThatThrownBy(() -> file.embedded(EmbeddedFlags.NONE))
-                .hasMessage(keys + ": no such file");
+        assertThatThrownBy(() -> file.embedded(Settings.NONE)).hasMessage(keys + ": no such file");
     }
 
     @Test
     void dataDirFlagConcernsTheOwnNodeOnly() {
         NodeConfig config =
                 ConfigFile.parse(CLUSTER, FILE)
-                        .node("beta", Optional.of(Path.of("/mnt/d")), Optional.empty());
+                        .node(flagsOf("beta").with(Setting.NODE_DATA_DIR, "/mnt/d"));
 
         assertThat(config.nodes())
                 .extracting(NodeEntry::dataDir)
@@ -237,28 +276,21 @@ class ConfigFileTest {
         String text =
                 CLUSTER.replace("zone: a\n", "zone: a\n    roles: router, memds\n")
                         .replace("name: beta,", "name: beta, roles: [log, storage],");
-        NodeFlags flag =
-                new NodeFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        EmptyDirectory.FORMS_CLUSTER,
-                        Optional.of(NodeRoles.of(NodeRole.LOG)));
+        Settings flag = flagsOf("beta").with(Setting.ROLES, "log");
 
-        assertThat(ConfigFile.parse(text, FILE).node("beta", NodeFlags.NONE).nodes())
+        assertThat(ConfigFile.parse(text, FILE).node(flagsOf("beta")).nodes())
                 .extracting(NodeEntry::roles)
                 .containsExactly(
                         NodeRoles.of(NodeRole.ROUTER, NodeRole.MEMDS),
                         NodeRoles.of(NodeRole.STORAGE),
                         NodeRoles.ALL);
-        assertThat(ConfigFile.parse(text, FILE).node("beta", flag).self().roles())
+        assertThat(ConfigFile.parse(text, FILE).node(flag).self().roles())
                 .isEqualTo(NodeRoles.of(NodeRole.LOG));
     }
 
     @Test
     void unknownNodeNameIsRefused() {
-        assertThatThrownBy(() ->
-                        ConfigFile.parse(CLUSTER, FILE)
-                                .node("delta", Optional.empty(), Optional.empty()))
+        assertThatThrownBy(() -> ConfigFile.parse(CLUSTER, FILE).node(flagsOf("delta")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(
                         "/etc/stator/stator.yaml: no node is called 'delta'; the file lists alpha, beta, gamma");
@@ -266,17 +298,14 @@ class ConfigFileTest {
 
     @Test
     void secretsAreNotPrinted() {
-        assertThat(
-                        ConfigFile.parse(CLUSTER, FILE)
-                                .node("beta", Optional.empty(), Optional.empty())
-                                .toString())
+        assertThat(ConfigFile.parse(CLUSTER, FILE).node(flagsOf("beta")).toString())
                 .contains("AKIDEXAMPLE")
                 .doesNotContain("secret/+1");
         assertThatThrownBy(() ->
                         ConfigFile.parse(
                                         "credentials: [{accessKeyId: k, secretAccessKey: 'x y'}]",
                                         FILE)
-                                .embedded(EmbeddedFlags.NONE))
+                                .embedded(Settings.NONE))
                 .hasMessageContaining("credentials[0].secretAccessKey")
                 .hasMessageNotContaining("x y");
     }
@@ -323,7 +352,7 @@ class ConfigFileTest {
                 "~host: a\n\tport: 1~       | 2: not YAML:",
             })
     void badEmbeddedFilesAreRefusedByPlaceKeyAndValue(String text, String problem) {
-        assertThatThrownBy(() -> ConfigFile.parse(text, FILE).embedded(EmbeddedFlags.NONE))
+        assertThatThrownBy(() -> ConfigFile.parse(text, FILE).embedded(Settings.NONE))
                 .isInstanceOf(ConfigException.class)
                 .message()
                 .startsWith("/etc/stator/stator.yaml:" + problem)
@@ -363,7 +392,7 @@ class ConfigFileTest {
         assertThat(text).isNotEqualTo(CLUSTER);
         assertThatThrownBy(() ->
                         ConfigFile.parse(text.replace("credentials:", ""), FILE)
-                                .node("beta", Optional.empty(), Optional.empty()))
+                                .node(flagsOf("beta")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("/etc/stator/stator.yaml:" + problem);
     }
@@ -371,7 +400,7 @@ class ConfigFileTest {
     @Test
     void filesThatCannotBeReadAreRefused(@TempDir Path dir) throws Exception {
         Path latin = Files.write(dir.resolve("latin.yaml"), new byte[] {'h', (byte) 0xe4});
-        Path huge = Files.write(dir.resolve("huge.yaml"), new byte[ConfigFile.FILE_BYTES_MAX + 1]);
+        Path huge = Files.write(dir.resolve("huge.yaml"), new byte[TextFile.BYTES_MAX + 1]);
         Path absent = dir.resolve("absent.yaml");
 
         assertThatThrownBy(() -> ConfigFile.read(absent)).hasMessage(absent + ": no such file");
@@ -387,7 +416,7 @@ class ConfigFileTest {
         String text = "inMemory: True\r\nregion: eu-west-1\r\n";
         for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
             Path file = Files.writeString(dir.resolve("marked.yaml"), "\ufeff" + text, charset);
-            EmbeddedConfig config = ConfigFile.read(file).embedded(EmbeddedFlags.NONE);
+            EmbeddedConfig config = ConfigFile.read(file).embedded(Settings.NONE);
             assertThat(config.data()).isEqualTo(new DataLocation.InMemory());
             assertThat(config.access().region()).contains("eu-west-1");
         }
@@ -396,7 +425,7 @@ class ConfigFileTest {
     @Test
     void deepNestingIsRefused() {
         String text = "a: " + "[".repeat(100) + "]".repeat(100);
-        assertThatThrownBy(() -> ConfigFile.parse(text, FILE).embedded(EmbeddedFlags.NONE))
+        assertThatThrownBy(() -> ConfigFile.parse(text, FILE).embedded(Settings.NONE))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("nested more than 16 levels deep");
     }
@@ -410,16 +439,14 @@ class ConfigFileTest {
     @Test
     void aWebhookWithoutAPathIsAnAlertmanagerAndABadOneIsNotRepeated() {
         String urls = "alarmWebhooks: [http://127.0.0.1:9093, 'https://u:p@127.0.0.2/hook?to=x']\n";
-        NodeConfig config =
-                ConfigFile.parse(urls + CLUSTER, FILE)
-                        .node("alpha", Optional.empty(), Optional.empty());
-        assertThat(config.alarms().webhooks())
+        NodeConfig config = ConfigFile.parse(urls + CLUSTER, FILE).node(flagsOf("alpha"));
+        assertThat(config.settings().get(Setting.ALARM_WEBHOOKS))
                 .map(Object::toString)
                 .containsExactly(
                         "http://127.0.0.1:9093/api/v2/alerts", "https://u:p@127.0.0.2/hook?to=x");
         assertThatThrownBy(() ->
                         ConfigFile.parse("alarmWebhooks: u:secret@127.0.0.1:9093\n" + CLUSTER, FILE)
-                                .node("alpha", Optional.empty(), Optional.empty()))
+                                .node(flagsOf("alpha")))
                 .hasMessageContaining("alarmWebhooks")
                 .hasMessageContaining("expected URLs such as")
                 .hasMessageNotContaining("secret");

@@ -24,7 +24,7 @@ class MisreadSettingsTest {
     }
 
     private EmbeddedConfig read(String text) {
-        return file(text).embedded(EmbeddedFlags.NONE);
+        return file(text).embedded(Settings.NONE);
     }
 
     private String secret(String written) throws IOException {
@@ -128,7 +128,7 @@ class MisreadSettingsTest {
                 "s3"
             })
     void otherTextsAreFolders(String text) {
-        assertThat(read("archive: '" + text + "'").archive().location())
+        assertThat(read("archive: '" + text + "'").settings().get(Setting.ARCHIVE))
                 .contains(new ArchiveLocation.Directory(directory.resolve(text).normalize()));
     }
 
@@ -139,7 +139,7 @@ class MisreadSettingsTest {
         Files.createDirectories(folder.resolve("other"));
         assertThatThrownBy(() -> read("archive: " + text)).isInstanceOf(ConfigException.class);
         Files.createDirectory(folder.resolve(new UUID(1, 2).toString()));
-        assertThat(read("archive: " + text).archive().location())
+        assertThat(read("archive: " + text).settings().get(Setting.ARCHIVE))
                 .contains(new ArchiveLocation.Directory(folder));
     }
 
@@ -164,8 +164,8 @@ class MisreadSettingsTest {
 
     @Test
     void anEndpointMayHaveAnAtSignInItsPathOnly() {
-        assertThat(ArchiveSettings.endpoint("http://store/team@site")).hasPath("/team@site");
-        assertThatThrownBy(() -> ArchiveSettings.endpoint("http://key:hid/den@store"))
+        assertThat(Parsers.s3Endpoint("http://store/team@site")).hasPath("/team@site");
+        assertThatThrownBy(() -> Parsers.s3Endpoint("http://key:hid/den@store"))
                 .hasMessageContaining("no credentials");
     }
 
@@ -179,9 +179,10 @@ nodes:
 - {name: b, zone: b, rpc: 'b:1', http: 'b:2', dataDir: '~/b'}
 - {name: c, zone: c, rpc: 'c:1', http: 'c:2', dataDir: '${NO_SUCH_NAME}'}
 """;
-        assertThat(file(nodes).node("a", NodeFlags.NONE).self().dataDir())
+        assertThat(file(nodes).node(Settings.NONE.with(Setting.NAME, "a")).self().dataDir())
                 .isEqualTo(directory.resolve("${PATH}"));
-        assertThatThrownBy(() -> file(nodes).node("b", NodeFlags.NONE)).hasMessageContaining("~/b");
+        assertThatThrownBy(() -> file(nodes).node(Settings.NONE.with(Setting.NAME, "b")))
+                .hasMessageContaining("~/b");
     }
 
     @ParameterizedTest

@@ -2,12 +2,11 @@ package dev.stator.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.server.archive.ProcessArchive;
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.Settings;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.node.LocalTransport;
@@ -36,9 +35,9 @@ class EmbeddedNodesTest {
                         LoopThread.forNodesOfOneProcess(2),
                         2,
                         MemoryBudget.ofProcess(3),
-                        ScrubLimits.DEFAULT,
+                        Settings.NONE,
                         ProcessArchive.ofEmbedded(
-                                ArchiveSettings.NONE,
+                                Settings.NONE,
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
                         JobPorts.NONE,

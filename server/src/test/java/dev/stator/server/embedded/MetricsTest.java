@@ -9,6 +9,8 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,7 +53,7 @@ class MetricsTest {
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.Directory(directory),
                         ClientAccess.OPEN,
-                        Optional.of(new Endpoint("127.0.0.1", 0)));
+                        Settings.NONE.with(Setting.METRICS, "0"));
         try (RunningServer server = new ClusterLauncher().start(config)) {
             call(server, "CreateTable", CREATE);
 
@@ -75,7 +76,7 @@ class MetricsTest {
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.InMemory(),
                         ClientAccess.OPEN,
-                        Optional.of(new Endpoint("127.0.0.1", 0)));
+                        Settings.NONE.with(Setting.METRICS, "0"));
         try (EmbeddedCluster server = (EmbeddedCluster) new ClusterLauncher().start(config)) {
             call(server, "CreateTable", CREATE);
             await().untilAsserted(() ->
@@ -109,7 +110,7 @@ class MetricsTest {
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.InMemory(),
                         ClientAccess.OPEN,
-                        Optional.of(new Endpoint("127.0.0.1", 0)));
+                        Settings.NONE.with(Setting.METRICS, "0"));
         try (RunningServer server = new ClusterLauncher().start(config)) {
             call(server, "CreateTable", CREATE);
             call(server, "CreateTable", CREATE);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
-import dev.stator.server.config.EmbeddedFlags;
+import dev.stator.server.config.Settings;
 import dev.stator.server.console.ConsoleSite;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,8 +24,7 @@ class ConsoleDoorTest {
 
     private static HttpServer startWithCors(String cors) throws IOException {
         EmbeddedConfig read =
-                ConfigFile.parse("cors: " + cors, Path.of("stator.yaml"))
-                        .embedded(EmbeddedFlags.NONE);
+                ConfigFile.parse("cors: " + cors, Path.of("stator.yaml")).embedded(Settings.NONE);
         return start(
                 new BrowserAccess(read.access().cors(), read.access().browserHosts(read.http())));
     }

@@ -7,6 +7,7 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
@@ -17,7 +18,6 @@ import dev.stator.storage.disk.DurableFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,9 +46,7 @@ class ClusterFormationTest {
                             new Endpoint("127.0.0.1", 0),
                             directory));
         }
-        NodeConfig config =
-                new NodeConfig(
-                        "renamed", nodes, ClientAccess.OPEN, Optional.empty(), Optional.empty());
+        NodeConfig config = new NodeConfig("renamed", nodes, ClientAccess.OPEN, Settings.NONE);
         assertThatThrownBy(() -> new ClusterLauncher().start(config))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("is that of node 'alpha', not of 'renamed'");

@@ -3,20 +3,16 @@ package dev.stator.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
-import dev.stator.server.config.AlarmSettings;
-import dev.stator.server.config.ArchiveSettings;
-import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.DiskQuestion;
@@ -88,8 +84,7 @@ class DiskReplacementTest {
             HelloSender sender = new HelloSender(group, Optional.empty());
             listen(answer.name()).onHello(_ -> sender.send("a", empty.address(), answer.encode()));
         }
-        NodeConfig config =
-                new NodeConfig("a", nodes, ClientAccess.OPEN, Optional.empty(), Optional.empty());
+        NodeConfig config = new NodeConfig("a", nodes, ClientAccess.OPEN, Settings.NONE);
         run(config, empty);
     }
 
@@ -156,17 +151,9 @@ class DiskReplacementTest {
                         "a",
                         listed,
                         ClientAccess.OPEN,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        EmptyDirectory.JOINS_OR_IS_REFILLED,
-                        false,
-                        ScrubLimits.DEFAULT,
-                        ArchiveSettings.NONE,
-                        BucketSettings.NONE,
-                        ThrottlingMode.OFF,
-                        AlarmSettings.NONE,
-                        true);
+                        Settings.NONE
+                                .with(Setting.JOIN, "true")
+                                .with(Setting.DISK_REPLACED, "true"));
         return run(config, empty);
     }
 

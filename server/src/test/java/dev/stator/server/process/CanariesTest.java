@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.http.Certificates;
 import dev.stator.server.launch.ApiCalls;
@@ -69,7 +70,9 @@ class CanariesTest {
                         ConfigFile.read(Files.writeString(directory.resolve(name + ".yaml"), text));
                 starting.add(
                         starters.submit(() ->
-                                new NodeProcess(file.node(name, NodeFlags.NONE), PROCESSORS)));
+                                new NodeProcess(
+                                        file.node(Settings.NONE.with(Setting.NAME, name)),
+                                        PROCESSORS)));
             }
         }
         for (Future<NodeProcess> started : starting) {

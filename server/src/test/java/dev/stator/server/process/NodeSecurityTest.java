@@ -10,6 +10,8 @@ import dev.stator.server.config.CertificateDirectory;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.tls.NodeCertificate;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +32,7 @@ class NodeSecurityTest {
                 """
                         .formatted(rpcHost, line);
         return ConfigFile.parse(text, Path.of("/etc/cluster.yaml"))
-                .node("one", Optional.empty(), Optional.empty());
+                .node(Settings.NONE.with(Setting.NAME, "one"));
     }
 
     private static Path certificates() throws Exception {

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.wire.NodeRole;
-import dev.stator.core.wire.NodeRoles;
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.ApiCalls;
 import dev.stator.server.launch.FreePorts;
 import dev.stator.server.launch.RunningServer;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -74,7 +72,8 @@ class NodesWithRolesTest {
         Map<String, Future<RunningServer>> starting = new LinkedHashMap<>();
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
             for (String name : ROLES.keySet()) {
-                NodeConfig config = ConfigFile.read(file).node(name, NodeFlags.NONE);
+                NodeConfig config =
+                        ConfigFile.read(file).node(Settings.NONE.with(Setting.NAME, name));
                 starting.put(name, starters.submit(() -> new ClusterLauncher().start(config)));
             }
             for (Map.Entry<String, Future<RunningServer>> started : starting.entrySet()) {
@@ -118,12 +117,10 @@ class NodesWithRolesTest {
                                 .replaceFirst("(name: " + name + ",.*)roles: .*}", "$1}"));
         return ConfigFile.read(changed)
                 .node(
-                        name,
-                        new NodeFlags(
-                                Optional.empty(),
-                                Optional.empty(),
-                                EmptyDirectory.JOINS_CLUSTER,
-                                Optional.of(NodeRoles.of(role))));
+                        Settings.NONE
+                                .with(Setting.NAME, name)
+                                .with(Setting.JOIN, "true")
+                                .with(Setting.ROLES, role.word()));
     }
 
     @Test

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Wrong starts beside a cluster of three nodes in this process. Each is refused, leaves its
@@ -70,7 +70,7 @@ class OperatorSlipsTest {
         int rpcPort;
         int httpPort;
         Path directory;
-        EmptyDirectory flags = EmptyDirectory.FORMS_CLUSTER;
+        Settings flags = Settings.NONE;
         boolean addsZone;
 
         /**
@@ -94,8 +94,11 @@ class OperatorSlipsTest {
             return this;
         }
 
-        Start with(EmptyDirectory given) {
-            flags = given;
+        Start with(Setting<?>... switches) {
+            flags = Settings.NONE;
+            for (Setting<?> each : switches) {
+                flags = flags.with(each, "true");
+            }
             return this;
         }
 
@@ -115,13 +118,9 @@ class OperatorSlipsTest {
             }
             return ConfigFile.parse(text.toString(), root.resolve("cluster.yaml"))
                     .node(
-                            name,
-                            new NodeFlags(
-                                    Optional.of(directory),
-                                    Optional.empty(),
-                                    flags,
-                                    Optional.empty(),
-                                    addsZone));
+                            flags.with(Setting.NAME, name)
+                                    .with(Setting.NODE_DATA_DIR, directory.toString())
+                                    .with(Setting.NEW_ZONE, Boolean.toString(addsZone)));
         }
 
         void succeeds() throws Exception {
@@ -211,9 +210,10 @@ class OperatorSlipsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"IS_REFILLED", "JOINS_OR_IS_REFILLED"})
-    void aNamesakeLeavesTheRunningNodeUnharmed(EmptyDirectory flags) throws Exception {
-        Start namesake = new Start("c1").elsewhere().with(flags);
+    @ValueSource(booleans = {false, true})
+    void aNamesakeLeavesTheRunningNodeUnharmed(boolean joins) throws Exception {
+        Start namesake = new Start("c1").elsewhere().with(Setting.DISK_REPLACED);
+        namesake.flags = namesake.flags.with(Setting.JOIN, Boolean.toString(joins));
 
         assertThat(namesake.refusal()).contains("node 'c1' is running", "a name of its own");
 
@@ -244,15 +244,14 @@ class OperatorSlipsTest {
         Files.createDirectory(root.resolve("c1"));
 
         assertThat(new Start("c1").refusal()).contains("add --disk-replaced");
-        assertThat(new Start("c1").with(EmptyDirectory.JOINS_CLUSTER).refusal())
-                .contains("add --disk-replaced");
-        Start swapped = new Start("c1").with(EmptyDirectory.JOINS_OR_IS_REFILLED);
+        assertThat(new Start("c1").with(Setting.JOIN).refusal()).contains("add --disk-replaced");
+        Start swapped = new Start("c1").with(Setting.JOIN, Setting.DISK_REPLACED);
         swapped.zone = "b";
         assertThat(swapped.refusal()).contains("is in zone c, not in zone b");
 
         NodeFiles.open(root.resolve("c1"))
                 .close(); // A start that is killed early leaves this state.
-        new Start("c1").with(EmptyDirectory.IS_REFILLED).succeeds();
+        new Start("c1").with(Setting.DISK_REPLACED).succeeds();
         assertThat(root.resolve("c1").resolve("replacement")).exists();
         await().atMost(PATIENCE).until(() -> levelOf("c1") >= FeatureLevel.START_INQUIRY);
     }
@@ -261,11 +260,11 @@ class OperatorSlipsTest {
     void aNewNodeNeedsJoinAndANewZoneItsOwnFlag() throws Exception {
         Start added = new Start("a2");
         assertThat(added.refusal()).contains("has no node 'a2'", "add --join");
-        assertThat(added.with(EmptyDirectory.IS_REFILLED).refusal()).contains("add --join");
+        assertThat(added.with(Setting.DISK_REPLACED).refusal()).contains("add --join");
         added.zone = "aa";
-        assertThat(added.with(EmptyDirectory.JOINS_OR_IS_REFILLED).refusal())
+        assertThat(added.with(Setting.JOIN, Setting.DISK_REPLACED).refusal())
                 .contains("has the zones a, b, c", "--new-zone");
-        assertThat(added.with(EmptyDirectory.JOINS_CLUSTER).refusal()).contains("--new-zone");
+        assertThat(added.with(Setting.JOIN).refusal()).contains("--new-zone");
 
         added.addsZone = true;
         added.succeeds();
@@ -278,8 +277,8 @@ class OperatorSlipsTest {
         added.zone = "a";
         assertThat(added.refusal()).contains("is in zone aa, not in zone a", "admin drain a2");
         drainAndRemove("a2");
-        assertThat(added.with(EmptyDirectory.FORMS_CLUSTER).refusal()).contains("with --join");
-        added.with(EmptyDirectory.JOINS_CLUSTER).succeeds();
+        assertThat(added.with().refusal()).contains("with --join");
+        added.with(Setting.JOIN).succeeds();
         assertThat(administer("ListNodes", "{}")).contains("a2").doesNotContain("\"aa\"");
         stop("a2");
         drainAndRemove("a2");
@@ -288,7 +287,7 @@ class OperatorSlipsTest {
     @Test
     void aMemberThatIsRefusedKeepsItsDirectoryAndStartsAfterwards() throws Exception {
         stop("b1");
-        Start renamed = new Start("c1").elsewhere().with(EmptyDirectory.JOINS_OR_IS_REFILLED);
+        Start renamed = new Start("c1").elsewhere().with(Setting.JOIN, Setting.DISK_REPLACED);
         renamed.directory = root.resolve("b1");
         assertThat(renamed.refusal()).contains("is that of node 'b1', not of 'c1'");
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.ApiCalls;
 import dev.stator.server.launch.FreePorts;
 import dev.stator.server.node.ShardCount;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -51,6 +50,10 @@ class ShardCountTest {
         return ConfigFile.read(Files.writeString(directory.resolve("cluster.yaml"), text));
     }
 
+    private static Settings flagsOf(String node) {
+        return Settings.NONE.with(Setting.NAME, node);
+    }
+
     private static long shardThreads(String node) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith(node + "-shard-"))
@@ -60,16 +63,14 @@ class ShardCountTest {
     @Test
     void aNodeOffersAShardForFourProcessors() throws IOException {
         String nodes = "nodes:\n" + entry("a") + entry("b") + entry("c") + entry("a2", "router");
-        NodeConfig storing = file(nodes).node("a", NodeFlags.NONE);
+        NodeConfig storing = file(nodes).node(flagsOf("a"));
         assertThat(List.of(1, 7, 8, 15, 16, 64, 256))
                 .map(processors -> ShardCount.offered(storing, processors))
                 .containsExactly(1, 1, 2, 2, 4, 16, 16);
-        assertThat(ShardCount.offered(file(nodes).node("a2", NodeFlags.NONE), 1))
+        assertThat(ShardCount.offered(file(nodes).node(flagsOf("a2")), 1))
                 .as("a router holds nobody back")
                 .isEqualTo(16);
-        assertThat(
-                        ShardCount.offered(
-                                file("featureLevel: 6\n" + nodes).node("a", NodeFlags.NONE), 64))
+        assertThat(ShardCount.offered(file("featureLevel: 6\n" + nodes).node(flagsOf("a")), 64))
                 .as("with the way back to an earlier version")
                 .isOne();
     }
@@ -86,19 +87,14 @@ class ShardCountTest {
                                     name,
                                     starters.submit(() ->
                                             new NodeProcess(
-                                                    file.node(name, NodeFlags.NONE), processors))));
+                                                    file.node(flagsOf(name)), processors))));
         }
         for (Map.Entry<String, Future<NodeProcess>> started : starting.entrySet()) {
             running.put(started.getKey(), started.getValue().get());
         }
 
-        NodeFlags joining =
-                new NodeFlags(
-                        Optional.empty(),
-                        Optional.empty(),
-                        EmptyDirectory.JOINS_CLUSTER,
-                        Optional.empty());
-        NodeConfig tiny = file(founders + entry("little")).node("little", joining);
+        NodeConfig tiny =
+                file(founders + entry("little")).node(flagsOf("little").with(Setting.JOIN, "true"));
         new NodeProcess(tiny, 1).close();
         NodeProcess grown = new NodeProcess(tiny, 64);
         running.put("little", grown);

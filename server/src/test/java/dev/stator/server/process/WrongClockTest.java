@@ -7,7 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.NodeFlags;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import dev.stator.server.launch.ApiCalls;
 import dev.stator.server.launch.FreePorts;
 import dev.stator.server.rpc.WallClocks;
@@ -62,8 +63,11 @@ class WrongClockTest {
             for (String name : NAMES) {
                 WallClocks clocks = name.equals(WRONG) ? wrongClocks : new WallClocks();
                 starting.add(
-                        starters.submit(
-                                () -> new NodeProcess(file.node(name, NodeFlags.NONE), 1, clocks)));
+                        starters.submit(() ->
+                                new NodeProcess(
+                                        file.node(Settings.NONE.with(Setting.NAME, name)),
+                                        1,
+                                        clocks)));
             }
         }
         for (Future<NodeProcess> started : starting) {

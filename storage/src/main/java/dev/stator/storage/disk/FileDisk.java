@@ -25,12 +25,15 @@ import org.slf4j.LoggerFactory;
 public final class FileDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
 
+    /** The system property that turns {@link #DIRECT} off. */
+    public static final String DIRECT_PROPERTY = "stator.directFiles";
+
     /**
      * What opens a file past the page cache; not part of the platform's standard interface. {@code
      * -Dstator.directFiles=false} does without, as platforms do that have no such option.
      */
     private static final Optional<OpenOption> DIRECT =
-            "false".equals(System.getProperty("stator.directFiles"))
+            "false".equals(System.getProperty(DIRECT_PROPERTY))
                     ? Optional.empty()
                     : direct(System.getProperty("os.name"));
 

@@ -1,0 +1,70 @@
+package dev.stator.server.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Turns the text of a flag, or a key of the file, into a value. It refuses by a {@link
+ * ConfigException}.
+ *
+ * @param label stands for the value in the help
+ */
+record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<T> ofKey) {
+    /** How a flag takes its value. */
+    enum Form {
+        /** The flag alone means true. */
+        SWITCH,
+        TEXT,
+
+        /** Words with commas between them. The flag may be repeated. */
+        WORDS
+    }
+
+    interface KeyReader<T> {
+        /**
+         * Returns empty if the file gives no value.
+         *
+         * @param flags for the few keys whose meaning depends on a flag
+         */
+        Optional<T> read(ConfigSection top, String key, Settings flags);
+    }
+
+    static <T> Parser<T> text(String label, Function<String, T> parse) {
+        return new Parser<>(Form.TEXT, label, parse, (top, key, _) -> top.parsed(key, parse));
+    }
+
+    static <T> Parser<T> words(String label, Function<List<String>, T> parse) {
+        return new Parser<>(
+                Form.WORDS,
+                label,
+                text -> parse.apply(List.of(text.split(",", -1))),
+                (top, key, _) -> top.parsedWords(key, parse));
+    }
+
+    /** For a list or a mapping, which no flag can give. */
+    static <T> Parser<T> structured(KeyReader<T> reader) {
+        return new Parser<>(
+                Form.TEXT,
+                "",
+                text -> {
+                    throw new IllegalArgumentException(
+                            "only the file can give this value: " + text);
+                },
+                reader);
+    }
+
+    /** Returns the same for the flag, with another reader of the key. */
+    Parser<T> inFile(KeyReader<T> reader) {
+        return new Parser<>(form, label, ofFlag, reader);
+    }
+
+    @SuppressWarnings("OptionalMapToOptional") // The outer one says whether the key is given.
+    Parser<Optional<T>> optional() {
+        return new Parser<>(
+                form,
+                label,
+                ofFlag.andThen(Optional::of),
+                (top, key, flags) -> ofKey.read(top, key, flags).map(Optional::of));
+    }
+}
