@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.interchange.json.Json;
-import dev.stator.server.config.ArchiveLocation;
-import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -15,6 +13,7 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.launch.RunningServer;
+import dev.stator.server.metrics.Metric;
 import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,10 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -51,7 +50,7 @@ class MonitoringFilesTest {
     private static final Pattern NAMED_LABELS = Pattern.compile("(?:by \\(|\\{\\{)([\\w, ]+)");
     private static final Set<String> LABELS_OF_PROMETHEUS = Set.of("job", "instance");
 
-    /** A sound embedded cluster has no series of these, so the page of metrics stands for them. */
+    /** A sound embedded cluster has no series of these, so their declarations stand for them. */
     private static final Pattern UNSEEN =
             Pattern.compile(
                     "stator_(alarm|rpc_.*|wall_clock_.*|partition_timestamps_.*|index_.*|expired_.*|table_throttle.*)");
@@ -108,8 +107,10 @@ class MonitoringFilesTest {
                         any,
                         new DataLocation.Directory(directory.resolve("data")),
                         ClientAccess.OPEN,
-                        Settings.NONE.with(Setting.METRICS, "0").with(Setting.ARCHIVE, directory.resolve("store").toString()));
-String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
+                        Settings.NONE
+                                .with(Setting.METRICS, "0")
+                                .with(Setting.ARCHIVE, directory.resolve("store").toString()));
+
         try (RunningServer server = new ClusterLauncher().start(config)) {
             useATable(URI.create("http://127.0.0.1:" + server.httpAddress().getPort()));
             int port = server.metricsAddress().orElseThrow().getPort();
@@ -118,7 +119,7 @@ String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
                     .untilAsserted(() -> {
                         try (InputStream in = metrics.toURL().openStream()) {
                             String scrape = new String(in.readAllBytes(), UTF_8);
-                            queries.forEach(query -> check(query, scrape, page));
+                            queries.forEach(query -> check(query, scrape));
                         }
                     });
         }
@@ -146,20 +147,25 @@ String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
         }
     }
 
+    private static List<String> declared(String name) {
+        return Stream.of(Metric.values())
+                .filter(metric -> metric.exposedName().equals(name))
+                .map(metric -> name + "{" + String.join(",", metric.labels()) + "}")
+                .toList();
+    }
+
     /**
      * Checks the names of the metrics, the values that are selected, and the labels that are used.
      */
-    private static void check(String query, String scrape, String page) {
+    private static void check(String query, String scrape) {
         StringBuilder series = new StringBuilder();
         for (MatchResult selector : SELECTOR.matcher(query).results().toList()) {
             String name = selector.group(1);
             boolean isUnseen = UNSEEN.matcher(name).matches();
             List<String> own =
-                    isUnseen
-                            ? found("`(" + name + "(\\{[^`]*)?)`", page)
-                            : found("(?m)^(" + name + "[{ ].*)", scrape);
+                    isUnseen ? declared(name) : found("(?m)^(" + name + "[{ ].*)", scrape);
             assertThat(own).as("series of %s", name).isNotEmpty();
-            series.append(own).append(name.startsWith("stator_table_") ? "{account,table}" : "");
+            series.append(own);
             for (MatchResult matcher : MATCHER.matcher(selector.group()).results().toList()) {
                 String label = matcher.group(1);
                 if (!LABELS_OF_PROMETHEUS.contains(label)) {
@@ -183,14 +189,18 @@ String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
     @Test
     void everyAlarmAndRuleHasItsPlaceInTheManual() throws IOException {
         String alarms = Files.readString(ROOT.resolve("docs/operate/alarms.md"));
-        List<String> kinds = new ArrayList<>();
-        for (AlarmKind kind : AlarmKind.values()) {
-            kinds.add(kind.title() + "\n\n" + kind.severity().word());
-        }
-        assertThat(found("## (\\w+\n\n(Critical|Warning))", alarms))
-                .map(section -> section.toLowerCase(Locale.ROOT))
+        String withoutLinks = alarms.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
+        assertThat(found("## (\\w+\n\n(Critical|Warning)\\. .*?\\.)\\s", withoutLinks))
+                .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
                 .containsExactlyInAnyOrderElementsOf(
-                        kinds.stream().map(kind -> kind.toLowerCase(Locale.ROOT)).toList());
+                        Stream.of(AlarmKind.values())
+                                .map(kind ->
+                                        "%s\n\n%s. %s"
+                                                .formatted(
+                                                        kind.title(),
+                                                        kind.severity().word(),
+                                                        kind.meaning()))
+                                .toList());
         assertThat(
                         found(
                                 "(?m)^\\| `(Stator\\w+)`",

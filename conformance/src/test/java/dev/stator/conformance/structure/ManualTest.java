@@ -3,6 +3,7 @@ package dev.stator.conformance.structure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.JavaProperty;
+import dev.stator.server.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,15 +80,25 @@ assertThat(found(Pattern.compile("\"(stator\\.[\\w.]+)\""), mainSources())).as("
 }
 
 @Test
-    void thePagesOfMetricsHaveExactlyThoseOfTheCode() throws IOException {
-        String page =
-                prose(DOCS.resolve("operate/metrics.md"))
-                        + prose(DOCS.resolve("operate/overload.md"));
-        assertThat(found(Pattern.compile("`(stator_\\w+?)(?:_total)?[`{]"), page))
-                .isEqualTo(found(Pattern.compile("\"(stator_\\w+?)(?:_total)?\""), mainSources()));
-    }
+    void thePagesOfMetricsHaveExactlyThoseThatAreDeclared() throws IOException {
+String pages = prose(DOCS.resolve("operate/metrics.md")) + prose(DOCS.resolve("operate/overload.md"));
+String firstCells = String.join("\n", found(FIRST_CELL, pages));
+assertThat(found(Pattern.compile("`((?:stator|jvm|process)_[^`]+)`"), firstCells))
+.containsExactlyInAnyOrderElementsOf(Stream.of(Metric.values()).map(ManualTest::asInThePages).toList());
+assertThat(found(Pattern.compile("`(stator_\\w+)[`{]"), pages))
+.isSubsetOf(Stream.of(Metric.values()).map(Metric::exposedName).toList());
+}
 
-    /** The first column quotes messages, with an ellipsis for each part that varies. */
+/** The pages name the labels that all metrics of tables have only once. */
+private static String asInThePages(Metric metric) {
+List<String> labels = new ArrayList<>(metric.labels());
+if (metric.exposedName().startsWith("stator_table_")) {
+labels.removeAll(List.of("account", "table"));
+}
+return metric.exposedName() + (labels.isEmpty() ? "" : "{" + String.join(",", labels) + "}");
+}
+
+/** The first column quotes messages, with an ellipsis for each part that varies. */
     @Test
     void troubleshootingQuotesMessagesOfTheCode() throws IOException {
         String sources = JOINED_LITERALS.matcher(mainSources()).replaceAll("");

@@ -1,7 +1,6 @@
 package dev.stator.core.alarms;
 
 import dev.stator.core.alarms.AlarmKind.Severity;
-import java.util.Locale;
 
 /**
  * An alarm of one process.
@@ -23,7 +22,7 @@ public record Alarm(
 
     /** Returns the place in the manual that says what to do. */
     public String page() {
-        return "docs/operate/alarms.md#" + name.toLowerCase(Locale.ROOT);
+        return AlarmKind.pageOf(name);
     }
 
     /** Returns whether the same alarm of another node has another cause. */

@@ -4,14 +4,9 @@ import dev.stator.core.alarms.Alarm;
 import dev.stator.core.availability.Counts;
 import dev.stator.core.availability.Subject;
 import dev.stator.model.error.ThrottlingReason.Access;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import java.util.List;
-import java.util.Locale;
 
 /** Metrics of the measures and the alarms of a process. */
 public final class WatchMetrics {
@@ -20,49 +15,26 @@ public final class WatchMetrics {
 
     private WatchMetrics() {}
 
-    public static void addTo(MetricSnapshots.Builder all, Watch watch) {
-        CounterSnapshot.Builder requests =
-                CounterSnapshot.builder()
-                        .name("stator_availability_requests")
-                        .help("Requests that count for availability, by who measured them.");
-        CounterSnapshot.Builder failures =
-                CounterSnapshot.builder()
-                        .name("stator_availability_failures")
-                        .help("Those of them that failed.");
+    public static void addTo(Scrape all, Watch watch) {
         for (Subject.Kind kind : MEASURES) {
+            String measure = kind == Subject.Kind.SERVICE ? "server" : Scrape.word(kind);
             Counts total = watch.measures().total(kind);
             for (Access access : Access.values()) {
-                String measure = kind == Subject.Kind.SERVICE ? "server" : word(kind);
-                Labels labels = Labels.of("measure", measure, "access", word(access));
-                requests.dataPoint(point(total.of(access).requests(), labels));
-                failures.dataPoint(point(total.of(access).failed(), labels));
+                String[] labels = {measure, Scrape.word(access)};
+                all.add(Metric.AVAILABILITY_REQUESTS, total.of(access).requests(), labels);
+                all.add(Metric.AVAILABILITY_FAILURES, total.of(access).failed(), labels);
             }
         }
-        all.metricSnapshot(requests.build());
-        all.metricSnapshot(failures.build());
-        all.metricSnapshot(firing(watch.alarms().all()));
-    }
-
-    private static GaugeSnapshot firing(List<Alarm> alarms) {
-        GaugeSnapshot.Builder gauge =
-                GaugeSnapshot.builder().name("stator_alarm").help("1 for each alarm that fires.");
-        for (Alarm alarm : alarms) {
+        for (Alarm alarm : watch.alarms().all()) {
             if (alarm.fires()) {
-                Labels labels =
-                        Labels.of("alarm", alarm.name(), "severity", alarm.severity().word())
-                                .add("subject", alarm.subject())
-                                .add("page", alarm.page());
-                gauge.dataPoint(GaugeDataPointSnapshot.builder().value(1).labels(labels).build());
+                all.add(
+                        Metric.ALARM,
+                        1,
+                        alarm.name(),
+                        alarm.severity().word(),
+                        alarm.subject(),
+                        alarm.page());
             }
         }
-        return gauge.build();
-    }
-
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static CounterDataPointSnapshot point(long value, Labels labels) {
-        return CounterDataPointSnapshot.builder().value((double) value).labels(labels).build();
     }
 }

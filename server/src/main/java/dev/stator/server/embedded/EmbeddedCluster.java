@@ -1,6 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -23,6 +22,7 @@ import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.monitoring.ArchiveMetrics;
 import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
@@ -47,7 +47,6 @@ import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.DefaultEventLoop;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -69,7 +68,7 @@ public final class EmbeddedCluster implements RunningServer {
     private static final int INDEX_POLLS_MAX = 3_000;
 
     private final Settings settings;
-private final MemoryBudget memory;
+    private final MemoryBudget memory;
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
     private final Optional<Buckets> buckets;
@@ -90,7 +89,7 @@ private final MemoryBudget memory;
 
     public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
         this.settings = config.settings();
-this.memory =
+        this.memory =
                 ProcessMemory.budget(
                         EmbeddedConfig.ZONES.size(),
                         config.data() instanceof DataLocation.Directory);
@@ -128,9 +127,7 @@ this.memory =
                             Optional.empty(),
                             Optional.empty());
             loader.join();
-            this.nodes =
-                    new EmbeddedNodes(
-                            zones, genesis, shared(routers), this::allStopped);
+            this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
             nodes.start();
             this.health = watchHealth(cluster, routers);
             this.metrics =
@@ -199,7 +196,8 @@ this.memory =
      */
     private void checkListeners(EmbeddedConfig config) throws StartException {
         try {
-            StartFailures.checkListeners(config.http(), config.access(), settings.get(Setting.METRICS));
+            StartFailures.checkListeners(
+                    config.http(), config.access(), settings.get(Setting.METRICS));
         } catch (StartException cannotListen) {
             zones.refuseIfInUse();
             throw cannotListen;
@@ -246,20 +244,21 @@ this.memory =
                 indexes,
                 nodeThreads(shards),
                 shards,
-                memory, settings,
+                memory,
+                settings,
                 archive,
                 new JobPorts(routers.loads(watchLoop), buckets),
                 throttling,
                 routers.meter());
     }
 
-    private void addMetrics(MetricSnapshots.Builder all) {
+    private void addMetrics(Scrape all) {
         StoreMetrics.addTo(all, nodes.all(), memory);
         WatchMetrics.addTo(all, watch);
         addFaults(all);
     }
 
-    private void addFaults(MetricSnapshots.Builder all) {
+    private void addFaults(Scrape all) {
         CertificateMetrics.addTo(all, http);
         ScrubMetrics.addTo(all, nodes.all());
         ArchiveMetrics.addTo(all, nodes.all(), archive.counts());

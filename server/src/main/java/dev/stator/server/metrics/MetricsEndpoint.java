@@ -4,7 +4,6 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,10 +31,10 @@ public final class MetricsEndpoint implements AutoCloseable {
     }
 
     private final HttpServer server;
-    private final Supplier<MetricSnapshots> metrics;
+    private final Supplier<Scrape> metrics;
     private final PrometheusTextFormatWriter format = PrometheusTextFormatWriter.create();
 
-    private MetricsEndpoint(HttpServer server, Supplier<MetricSnapshots> metrics) {
+    private MetricsEndpoint(HttpServer server, Supplier<Scrape> metrics) {
         this.server = server;
         this.metrics = metrics;
     }
@@ -45,9 +44,7 @@ public final class MetricsEndpoint implements AutoCloseable {
      * @throws IOException if the address cannot be listened on
      */
     public static MetricsEndpoint start(
-            InetSocketAddress address,
-            Predicate<String> browserHosts,
-            Supplier<MetricSnapshots> metrics)
+            InetSocketAddress address, Predicate<String> browserHosts, Supplier<Scrape> metrics)
             throws IOException {
         if (address.isUnresolved()) {
             throw new IOException("the host is not known");
@@ -82,7 +79,7 @@ public final class MetricsEndpoint implements AutoCloseable {
             }
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             synchronized (this) {
-                format.write(text, metrics.get());
+                format.write(text, metrics.get().snapshots());
             }
             exchange.getResponseHeaders().set("Content-Type", format.getContentType());
             exchange.sendResponseHeaders(OK, isHead ? NO_BODY : text.size());

@@ -4,12 +4,8 @@ import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Overload;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,27 +76,20 @@ public final class RequestMeter {
     }
 
     /** What all loops have counted together. */
-    public static HistogramSnapshot snapshot(List<RequestMeter> meters) {
-        HistogramSnapshot.Builder all =
-                HistogramSnapshot.builder()
-                        .name("stator_request_duration_seconds")
-                        .help("From when a request was complete until it was answered.");
+    public static void addTo(Scrape all, List<RequestMeter> meters) {
         for (Operation operation : Operation.values()) {
             for (RequestOutcome outcome : RequestOutcome.values()) {
                 long[] sum = sum(meters, operation, outcome);
                 if (sum[SUM_NANOS] > 0) {
-                    all.dataPoint(
-                            point(
-                                    sum,
-                                    Labels.of(
-                                            "operation",
-                                            operation.wireName(),
-                                            "outcome",
-                                            outcome.name().toLowerCase(Locale.ROOT))));
+                    all.addHistogram(
+                            Metric.REQUEST_DURATION_SECONDS,
+                            buckets(sum),
+                            sum[SUM_NANOS] / NANOS_PER_SECOND,
+                            operation.wireName(),
+                            Scrape.word(outcome));
                 }
             }
         }
-        return all.build();
     }
 
     private static long[] sum(
@@ -115,7 +104,7 @@ public final class RequestMeter {
         return sum;
     }
 
-    private static HistogramDataPointSnapshot point(long[] counts, Labels labels) {
+    private static ClassicHistogramBuckets buckets(long[] counts) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
         for (int i = 0; i < BUCKETS; i++) {
             double bound =
@@ -124,10 +113,6 @@ public final class RequestMeter {
                             : (1L << (FIRST_BUCKET_BITS + i)) / NANOS_PER_SECOND;
             buckets.bucket(bound, counts[i]);
         }
-        return HistogramDataPointSnapshot.builder()
-                .classicHistogramBuckets(buckets.build())
-                .sum(counts[SUM_NANOS] / NANOS_PER_SECOND)
-                .labels(labels)
-                .build();
+        return buckets.build();
     }
 }

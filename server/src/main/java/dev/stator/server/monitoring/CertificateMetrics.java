@@ -1,11 +1,8 @@
 package dev.stator.server.monitoring;
 
-import static dev.stator.server.monitoring.ProcessMetrics.gauge;
-import static dev.stator.server.monitoring.ProcessMetrics.point;
-
 import dev.stator.server.frontend.ClientListener;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -15,16 +12,11 @@ public final class CertificateMetrics {
 
     private CertificateMetrics() {}
 
-    public static void addTo(MetricSnapshots.Builder all, ClientListener http) {
+    public static void addTo(Scrape all, ClientListener http) {
         Instant end = http.certificateEnd().orElse(null);
         if (end != null) {
             double days = Duration.between(Instant.now(), end).toSeconds() / SECONDS_PER_DAY;
-            all.metricSnapshot(
-                    gauge(
-                                    "stator_tls_certificate_days_left",
-                                    "Until the certificate that clients are offered ends.")
-                            .dataPoint(point(days, Labels.EMPTY))
-                            .build());
+            all.add(Metric.TLS_CERTIFICATE_DAYS_LEFT, days);
         }
     }
 }

@@ -4,13 +4,10 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.partition.ExpiredItems;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeStatus;
 import dev.stator.server.runtime.ProcessMeter;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,41 +28,21 @@ final class ExpiryMetrics {
             return new Backlog(table, items + more.count(), oldest);
         }
 
-        Labels labels() {
-            return Labels.of("account", table.accountId(), "table", table.name());
-        }
-
         double ageSeconds(long nowMillis) {
             long nowSeconds = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
             return oldestSeconds == 0 ? 0 : Math.max(0, nowSeconds - oldestSeconds);
         }
     }
 
-    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes, ProcessMeter meter) {
-        CounterSnapshot.Builder deleted =
-                CounterSnapshot.builder()
-                        .name("stator_table_expired_items")
-                        .help(
-                                "Items that leaders in this process have deleted for their time to live.");
-        GaugeSnapshot.Builder items =
-                GaugeSnapshot.builder()
-                        .name("stator_expired_items")
-                        .help("Items whose time to live has passed and that are still there.");
-        GaugeSnapshot.Builder age =
-                GaugeSnapshot.builder()
-                        .name("stator_expired_items_age_seconds")
-                        .help("For how long the first of these items has been expired.");
+    static void addTo(Scrape all, List<NodeStatus> nodes, ProcessMeter meter) {
         long nowMillis = System.currentTimeMillis();
         for (Backlog backlog : backlogs(nodes)) {
-            items.dataPoint(point((double) backlog.items(), backlog.labels()));
-            deleted.dataPoint(
-                    TableMetrics.count(
-                            (double) meter.expiredItems(backlog.table().id()), backlog.labels()));
-            age.dataPoint(point(backlog.ageSeconds(nowMillis), backlog.labels()));
+            TableDescriptor table = backlog.table();
+            String[] labels = {table.accountId(), table.name()};
+            all.add(Metric.EXPIRED_ITEMS, backlog.items(), labels);
+            all.add(Metric.EXPIRED_ITEMS_AGE_SECONDS, backlog.ageSeconds(nowMillis), labels);
+            all.add(Metric.TABLE_EXPIRED_ITEMS, meter.expiredItems(table.id()), labels);
         }
-        all.metricSnapshot(items.build());
-        all.metricSnapshot(age.build());
-        all.metricSnapshot(deleted.build());
     }
 
     private static List<Backlog> backlogs(List<NodeStatus> nodes) {
@@ -91,9 +68,5 @@ final class ExpiryMetrics {
             }
         }
         return List.copyOf(tables.values());
-    }
-
-    private static GaugeDataPointSnapshot point(double value, Labels labels) {
-        return GaugeDataPointSnapshot.builder().value(value).labels(labels).build();
     }
 }

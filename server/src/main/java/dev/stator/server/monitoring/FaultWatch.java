@@ -2,9 +2,9 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,14 +17,14 @@ public final class FaultWatch implements Supplier<List<Condition>> {
     private static final long READ_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthWatch health;
-    private final Consumer<MetricSnapshots.Builder> others;
+    private final Consumer<Scrape> others;
     private long nextReadNanos = System.nanoTime();
     private List<Condition> ofMetrics = List.of();
 
     /**
      * @param others adds the metrics of scrub, archive and certificates
      */
-    public FaultWatch(HealthWatch health, Consumer<MetricSnapshots.Builder> others) {
+    public FaultWatch(HealthWatch health, Consumer<Scrape> others) {
         this.health = health;
         this.others = others;
     }
@@ -52,12 +52,12 @@ public final class FaultWatch implements Supplier<List<Condition>> {
         List<NodeRuntime> running = health.nodes().stream().filter(NodeRuntime::isRunning).toList();
         List<NodeStatus> told = running.stream().flatMap(node -> node.status().stream()).toList();
         if (told.size() == running.size()) {
-            MetricSnapshots.Builder all = MetricSnapshots.builder();
+            Scrape all = new Scrape();
             ProcessMetrics.addReplicas(all, told);
             MemberMetrics.addTo(all, told, health.hearing());
             HealthMetrics.addTo(all, told, health);
             others.accept(all);
-            ofMetrics = MetricAlarms.of(all.build());
+            ofMetrics = MetricAlarms.of(all);
         }
     }
 }

@@ -1,14 +1,13 @@
 package dev.stator.server.monitoring;
 
-import static dev.stator.server.monitoring.MemberMetrics.perNode;
-
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.LossListing;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeStatus;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,18 +45,14 @@ final class KnownLosses {
     }
 
     /** A number that is not known yet has no sample, since zero would end an alert. */
-    void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
-        all.metricSnapshot(
-                perNode(
-                        "stator_archive_lost_backups",
-                        "Backups of the cluster that cannot be restored.",
-                        backups == UNKNOWN ? List.of() : nodes,
-                        _ -> (double) backups));
-        all.metricSnapshot(
-                perNode(
-                        "stator_archive_lost_windows",
-                        "Tables of the cluster whose windows have lost moments.",
-                        windows == UNKNOWN ? List.of() : nodes,
-                        _ -> (double) windows));
+    void addTo(Scrape all, List<NodeStatus> nodes) {
+        for (NodeStatus node : nodes) {
+            if (backups != UNKNOWN) {
+                all.add(Metric.ARCHIVE_LOST_BACKUPS, backups, node.name());
+            }
+            if (windows != UNKNOWN) {
+                all.add(Metric.ARCHIVE_LOST_WINDOWS, windows, node.name());
+            }
+        }
     }
 }

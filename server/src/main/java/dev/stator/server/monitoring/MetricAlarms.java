@@ -3,10 +3,9 @@ package dev.stator.server.monitoring;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.ScrubFinding;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,8 +27,8 @@ final class MetricAlarms {
     /**
      * @param message takes the value of the gauge
      */
-    private record Rule(AlarmKind kind, String gauge, DoublePredicate holds, String message) {
-        static Rule ofAny(AlarmKind kind, String gauge, String what) {
+    private record Rule(AlarmKind kind, Metric gauge, DoublePredicate holds, String message) {
+        static Rule ofAny(AlarmKind kind, Metric gauge, String what) {
             return new Rule(kind, gauge, value -> value > 0, what + ": %.0f");
         }
     }
@@ -38,66 +37,66 @@ final class MetricAlarms {
             List.of(
                     Rule.ofAny(
                             AlarmKind.NO_LEADER,
-                            "stator_replicas_leaderless",
+                            Metric.REPLICAS_LEADERLESS,
                             "replicas whose partitions have no leader"),
                     Rule.ofAny(
                             AlarmKind.REPLICAS_MISSING,
-                            "stator_replicas_missing",
+                            Metric.REPLICAS_MISSING,
                             "replicas that the node should have and has not"),
                     Rule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
-                            "stator_replicas_damaged",
+                            Metric.REPLICAS_DAMAGED,
                             "replicas with damage that is not repaired yet"),
                     Rule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
-                            "stator_replicas_stopped",
+                            Metric.REPLICAS_STOPPED,
                             "replicas that cannot go on"),
                     Rule.ofAny(
                             AlarmKind.SCRUB_FINDING,
-                            "stator_scrub_damaged_files",
+                            Metric.SCRUB_DAMAGED_FILES,
                             "files that have failed their check"),
                     Rule.ofAny(
                             AlarmKind.SCRUB_OVERDUE,
-                            "stator_scrub_overdue_partitions",
+                            Metric.SCRUB_OVERDUE_PARTITIONS,
                             "partitions that were not verified for two periods"),
                     new Rule(
                             AlarmKind.ARCHIVE_BEHIND,
-                            "stator_archive_lag_seconds",
+                            Metric.ARCHIVE_LAG_SECONDS,
                             seconds -> seconds > BEHIND_SECONDS,
                             "the latest restorable time is %.0f s old"),
                     new Rule(
                             AlarmKind.ARCHIVE_BEHIND,
-                            "stator_archive_spool_age_seconds",
+                            Metric.ARCHIVE_SPOOL_AGE_SECONDS,
                             seconds -> seconds > BEHIND_SECONDS,
                             "changes have waited %.0f s for their upload"),
                     new Rule(
                             AlarmKind.ARCHIVE_FAILS,
-                            "stator_archive_failing",
+                            Metric.ARCHIVE_FAILING,
                             value -> value > 0,
                             "the node cannot use the object store"),
                     Rule.ofAny(
                             AlarmKind.ARCHIVE_FINDING,
-                            "stator_archive_open_findings",
+                            Metric.ARCHIVE_OPEN_FINDINGS,
                             "open findings in the archive"));
 
-    private final MetricSnapshots metrics;
+    private final Scrape metrics;
 
     /** The messages of each kind and subject. */
     private final Map<Condition, List<String>> found = new LinkedHashMap<>();
 
-    private MetricAlarms(MetricSnapshots metrics) {
+    private MetricAlarms(Scrape metrics) {
         this.metrics = metrics;
     }
 
-    static List<Condition> of(MetricSnapshots metrics) {
+    static List<Condition> of(Scrape metrics) {
         MetricAlarms alarms = new MetricAlarms(metrics);
         RULES.forEach(alarms::check);
         alarms.checkIncomplete();
         alarms.checkAbsent();
         alarms.checkFindings();
         alarms.checkDisks();
-        alarms.checkCertificate("stator_rpc_certificate_days_left", "between nodes");
-        alarms.checkCertificate("stator_tls_certificate_days_left", "for clients");
+        alarms.checkCertificate(Metric.RPC_CERTIFICATE_DAYS_LEFT, "between nodes");
+        alarms.checkCertificate(Metric.TLS_CERTIFICATE_DAYS_LEFT, "for clients");
         List<Condition> all = new ArrayList<>();
         alarms.found.forEach((key, messages) ->
                 all.add(new Condition(key.kind(), key.subject(), String.join("; ", messages))));
@@ -116,15 +115,14 @@ final class MetricAlarms {
      * The gauge of incomplete replicas also counts those that other rules name, and log replicas.
      */
     private void checkIncomplete() {
-        Map<String, Double> waiting = byNode("stator_replicas_incomplete");
-        for (String other :
+        Map<String, Double> waiting = byNode(Metric.REPLICAS_INCOMPLETE);
+        for (Metric other :
                 List.of(
-                        "replicas_missing",
-                        "replicas_damaged",
-                        "replicas_stopped",
-                        "log_replicas")) {
-            byNode("stator_" + other)
-                    .forEach((node, count) -> waiting.merge(node, -count, Double::sum));
+                        Metric.REPLICAS_MISSING,
+                        Metric.REPLICAS_DAMAGED,
+                        Metric.REPLICAS_STOPPED,
+                        Metric.LOG_REPLICAS)) {
+            byNode(other).forEach((node, count) -> waiting.merge(node, -count, Double::sum));
         }
         waiting.forEach((node, count) -> {
             if (count > 0) {
@@ -139,8 +137,8 @@ final class MetricAlarms {
 
     /** A node that is not heard has an alarm of its own. */
     private void checkAbsent() {
-        Map<String, Double> unheard = byNode("stator_nodes_unheard");
-        byNode("stator_members_absent")
+        Map<String, Double> unheard = byNode(Metric.NODES_UNHEARD);
+        byNode(Metric.MEMBERS_ABSENT)
                 .forEach((node, count) -> {
                     if (count > 0 && unheard.getOrDefault(node, 0.0) == 0) {
                         add(
@@ -153,7 +151,7 @@ final class MetricAlarms {
     }
 
     private void checkFindings() {
-        for (GaugeDataPointSnapshot point : points("stator_scrub_findings")) {
+        for (GaugeDataPointSnapshot point : points(Metric.SCRUB_FINDINGS)) {
             String word = Objects.requireNonNull(point.getLabels().get("kind"));
             boolean isOpen = ScrubFinding.Kind.valueOf(word.toUpperCase(Locale.ROOT)).isOpen();
             if (point.getValue() > 0) {
@@ -168,9 +166,9 @@ final class MetricAlarms {
     }
 
     private void checkDisks() {
-        Map<String, Double> sizes = byNode("stator_disk_size_bytes");
-        Map<String, Double> full = byNode("stator_disk_full");
-        byNode("stator_disk_free_bytes")
+        Map<String, Double> sizes = byNode(Metric.DISK_SIZE_BYTES);
+        Map<String, Double> full = byNode(Metric.DISK_FULL);
+        byNode(Metric.DISK_FREE_BYTES)
                 .forEach((node, free) -> {
                     double part = free / sizes.getOrDefault(node, free);
                     // A small disk keeps up to a fifth for what was written.
@@ -189,7 +187,7 @@ final class MetricAlarms {
                 });
     }
 
-    private void checkCertificate(String gauge, String use) {
+    private void checkCertificate(Metric gauge, String use) {
         for (GaugeDataPointSnapshot point : points(gauge)) {
             double days = point.getValue();
             if (days < EXPIRES_DAYS) {
@@ -210,7 +208,7 @@ final class MetricAlarms {
                 .add(String.format(Locale.ROOT, format, values));
     }
 
-    private Map<String, Double> byNode(String gauge) {
+    private Map<String, Double> byNode(Metric gauge) {
         Map<String, Double> values = new HashMap<>();
         points(gauge).forEach(point -> values.put(nodeOf(point), point.getValue()));
         return values;
@@ -220,13 +218,7 @@ final class MetricAlarms {
         return Objects.requireNonNullElse(point.getLabels().get("node"), "");
     }
 
-    private List<GaugeDataPointSnapshot> points(String name) {
-        for (MetricSnapshot metric : metrics) {
-            if (metric instanceof GaugeSnapshot gauge
-                    && gauge.getMetadata().getName().equals(name)) {
-                return gauge.getDataPoints();
-            }
-        }
-        return List.of();
+    private List<GaugeDataPointSnapshot> points(Metric gauge) {
+        return metrics.samples(gauge, GaugeDataPointSnapshot.class);
     }
 }

@@ -2,7 +2,6 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -13,25 +12,20 @@ import dev.stator.server.frontend.ClientListener;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.metrics.JvmMetrics;
+import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.metrics.RequestMeter;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
 import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.storage.changelog.ChangeLogStatus;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -46,13 +40,13 @@ public final class ProcessMetrics {
     private final List<NodeRuntime> nodes;
     private final HealthWatch watch;
     private final List<String> lostZones;
-    private final Consumer<MetricSnapshots.Builder> others;
+    private final Consumer<Scrape> others;
 
     private ProcessMetrics(
             ClientListener http,
             HealthWatch watch,
             List<String> lostZones,
-            Consumer<MetricSnapshots.Builder> others) {
+            Consumer<Scrape> others) {
         this.http = http;
         this.nodes = watch.nodes();
         this.watch = watch;
@@ -70,7 +64,7 @@ public final class ProcessMetrics {
             ClientListener http,
             HealthWatch watch,
             List<String> lostZones,
-            Consumer<MetricSnapshots.Builder> others)
+            Consumer<Scrape> others)
             throws StartException {
         try {
             return MetricsEndpoint.start(
@@ -82,19 +76,19 @@ public final class ProcessMetrics {
         }
     }
 
-    private MetricSnapshots gather() {
+    private Scrape gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
-        MetricSnapshots.Builder all = MetricSnapshots.builder();
-        all.metricSnapshot(RequestMeter.snapshot(http.server().meters()));
+        Scrape all = new Scrape();
+        RequestMeter.addTo(all, http.server().meters());
         OverloadMetrics.addTo(all, http.server(), nodes);
-        all.metricSnapshot(
-                gauge("stator_connections", "Open connections of clients.")
-                        .dataPoint(point(http.openConnections(), Labels.EMPTY))
-                        .build());
-        all.metricSnapshot(running());
-        all.metricSnapshot(levels());
+        all.add(Metric.CONNECTIONS, http.openConnections());
+        for (NodeRuntime node : nodes) {
+            all.add(Metric.NODE_RUNNING, node.isRunning(), node.name());
+            all.add(Metric.FEATURE_LEVEL, node.featureLevel(), node.name());
+        }
+        lostZones.forEach(zone -> all.add(Metric.NODE_RUNNING, false, "node-" + zone));
+        told.forEach(node -> all.add(Metric.MEMDS_LOOKUPS, node.memDsQuestions(), node.name()));
         addReplicas(all, told);
-        all.metricSnapshot(memDsQuestions(told));
         addChangeLogs(all, told);
         addIndexes(all, told);
         ProcessMeter meter = nodes.getFirst().meter();
@@ -105,160 +99,53 @@ public final class ProcessMetrics {
         HealthMetrics.addTo(all, told, watch);
         others.accept(all);
         JvmMetrics.addTo(all);
-        return all.build();
+        return all;
     }
 
-    private GaugeSnapshot running() {
-        GaugeSnapshot.Builder gauge =
-                gauge(
-                        "stator_node_running",
-                        "1 for a node that takes part; 0 for one that has stopped, or whose"
-                                + " directory is lost.");
-        for (NodeRuntime node : nodes) {
-            gauge.dataPoint(point(node.isRunning() ? 1 : 0, Labels.of("node", node.name())));
-        }
-        lostZones.forEach(zone -> gauge.dataPoint(point(0, Labels.of("node", "node-" + zone))));
-        return gauge.build();
+    /** Adds a node's roles, by which dashboards tell nodes apart. */
+    public static void addRoles(Scrape all, NodeEntry node) {
+        node.roles()
+                .roles()
+                .forEach(role -> all.add(Metric.NODE_ROLE, 1, node.name(), role.word()));
     }
 
-    private GaugeSnapshot levels() {
-        GaugeSnapshot.Builder gauge =
-                gauge(
-                        "stator_feature_level",
-                        "The feature level of the cluster that a node knows to be in force.");
-        for (NodeRuntime node : nodes) {
-            gauge.dataPoint(point(node.featureLevel(), Labels.of("node", node.name())));
-        }
-        return gauge.build();
-    }
-
-    /** Returns the metric of a node's roles, by which dashboards tell nodes apart. */
-    public static GaugeSnapshot roles(NodeEntry node) {
-        GaugeSnapshot.Builder gauge = gauge("stator_node_role", "1 for each role that a node has.");
-        for (NodeRole role : node.roles().roles()) {
-            gauge.dataPoint(point(1, Labels.of("node", node.name(), "role", role.word())));
-        }
-        return gauge.build();
-    }
-
-    static void addReplicas(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
-        all.metricSnapshot(
-                perNode("stator_replicas", "Replicas of partitions on a node.", nodes, _ -> 1));
-        all.metricSnapshot(
-                perNode(
-                        "stator_groups_led",
-                        "Replication groups that a node leads, with a lease.",
-                        nodes,
-                        replica -> replica.serves() ? 1 : 0));
-        all.metricSnapshot(
-                perNode(
-                        "stator_replicas_stopped",
-                        "Replicas that cannot go on by themselves; the log says why.",
-                        nodes,
-                        replica -> replica.stopped() ? 1 : 0));
-        all.metricSnapshot(
-                perNode(
-                        "stator_log_entries_kept",
-                        "Entries of the groups' logs that are not cut yet.",
-                        nodes,
-                        replica -> replica.lastLsn() - replica.baseLsn()));
-        all.metricSnapshot(
-                perNode(
-                        "stator_log_entries_uncommitted",
-                        "Entries of the groups' logs that a node does not know to be committed.",
-                        nodes,
-                        replica -> replica.lastLsn() - replica.committedLsn()));
-        all.metricSnapshot(snapshots(nodes));
-    }
-
-    private static CounterSnapshot memDsQuestions(List<NodeStatus> nodes) {
-        CounterSnapshot.Builder counter =
-                CounterSnapshot.builder()
-                        .name("stator_memds_lookups")
-                        .help("Tables and partitions that routers have asked a MemDS node for.");
+    static void addReplicas(Scrape all, List<NodeStatus> nodes) {
         for (NodeStatus node : nodes) {
-            counter.dataPoint(
-                    CounterDataPointSnapshot.builder()
-                            .value((double) node.memDsQuestions())
-                            .labels(Labels.of("node", node.name()))
-                            .build());
+            String name = node.name();
+            all.add(Metric.REPLICAS, node.replicas().size(), name);
+            all.add(Metric.GROUPS_LED, node.count(ReplicaStatus::serves), name);
+            all.add(Metric.REPLICAS_STOPPED, node.count(ReplicaStatus::stopped), name);
+            all.add(Metric.LOG_ENTRIES_KEPT, entriesAfter(node, ReplicaStatus::baseLsn), name);
+            all.add(
+                    Metric.LOG_ENTRIES_UNCOMMITTED,
+                    entriesAfter(node, ReplicaStatus::committedLsn),
+                    name);
+            all.add(Metric.SNAPSHOT_RECEIVED_BYTES, node.snapshotBytes(), name);
         }
-        return counter.build();
     }
 
-    private static CounterSnapshot snapshots(List<NodeStatus> nodes) {
-        CounterSnapshot.Builder counter =
-                CounterSnapshot.builder()
-                        .name("stator_snapshot_received_bytes")
-                        .help("Keys and values that snapshots have brought to a node.");
-        for (NodeStatus node : nodes) {
-            counter.dataPoint(
-                    CounterDataPointSnapshot.builder()
-                            .value((double) node.snapshotBytes())
-                            .labels(Labels.of("node", node.name()))
-                            .build());
-        }
-        return counter.build();
+    private static long entriesAfter(NodeStatus node, ToLongFunction<ReplicaStatus> lsn) {
+        return node.replicas().stream()
+                .mapToLong(replica -> replica.lastLsn() - lsn.applyAsLong(replica))
+                .sum();
     }
 
-    private static GaugeSnapshot perNode(
-            String name, String help, List<NodeStatus> nodes, ToLongFunction<ReplicaStatus> of) {
-        GaugeSnapshot.Builder gauge = gauge(name, help);
-        for (NodeStatus node : nodes) {
-            long sum = node.replicas().stream().mapToLong(of).sum();
-            gauge.dataPoint(point((double) sum, Labels.of("node", node.name())));
-        }
-        return gauge.build();
-    }
-
-    private static void addChangeLogs(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
+    private static void addChangeLogs(Scrape all, List<NodeStatus> nodes) {
         long nowMillis = System.currentTimeMillis();
-        all.metricSnapshot(
-                ofChangeLogs(
-                        "stator_change_log_bytes",
-                        "What a node keeps on disk of the changes of its partitions.",
-                        nodes,
-                        ChangeLogStatus::bytes));
-        all.metricSnapshot(
-                ofChangeLogs(
-                        "stator_change_log_files",
-                        "Files of the change log.",
-                        nodes,
-                        ChangeLogStatus::files));
-        all.metricSnapshot(
-                ofChangeLogs(
-                        "stator_change_log_age_seconds",
-                        "The age of the oldest change that is kept; 0 where there is none.",
-                        nodes,
-                        log -> (nowMillis - log.oldestMillis().orElse(nowMillis)) / 1000));
-        all.metricSnapshot(
-                ofChangeLogs(
-                        "stator_change_log_files_over_budget",
-                        "Files of the change log that were deleted before their time, since the"
-                                + " node was started.",
-                        nodes,
-                        ChangeLogStatus::filesOverBudget));
-        GaugeSnapshot.Builder backlog =
-                gauge("stator_backlog_bytes", "What a node keeps on disk for members that lag.");
         for (NodeStatus node : nodes) {
-            backlog.dataPoint(point((double) node.backlogBytes(), Labels.of("node", node.name())));
+            ChangeLogStatus log = node.changes();
+            long ageMillis = nowMillis - log.oldestMillis().orElse(nowMillis);
+            all.add(Metric.CHANGE_LOG_BYTES, log.bytes(), node.name());
+            all.add(Metric.CHANGE_LOG_FILES, log.files(), node.name());
+            all.add(Metric.CHANGE_LOG_AGE_SECONDS, ageMillis / 1000, node.name());
+            all.add(Metric.CHANGE_LOG_FILES_OVER_BUDGET, log.filesOverBudget(), node.name());
+            all.add(Metric.BACKLOG_BYTES, node.backlogBytes(), node.name());
         }
-        all.metricSnapshot(backlog.build());
     }
 
-    private static GaugeSnapshot ofChangeLogs(
-            String name, String help, List<NodeStatus> nodes, ToLongFunction<ChangeLogStatus> of) {
-        GaugeSnapshot.Builder gauge = gauge(name, help);
-        for (NodeStatus node : nodes) {
-            double value = of.applyAsLong(node.changes());
-            gauge.dataPoint(point(value, Labels.of("node", node.name())));
-        }
-        return gauge.build();
-    }
-
-    private static void addIndexes(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
+    private static void addIndexes(Scrape all, List<NodeStatus> nodes) {
         Map<TableId, List<Lag>> lags = new TreeMap<>();
-        Map<TableId, Labels> names = new TreeMap<>();
+        Map<TableId, String[]> names = new TreeMap<>();
         for (NodeStatus node : nodes) {
             for (ReplicaStatus replica : node.replicas()) {
                 replica.indexLags()
@@ -269,64 +156,22 @@ public final class ProcessMetrics {
                     .filter(table -> !CanaryAccount.owns(table))
                     .forEach(table -> name(table, names));
         }
-        lags.keySet().retainAll(names.keySet());
-        all.metricSnapshot(
-                perIndex(
-                        "stator_index_lag_bytes",
-                        "Changes of the table that a global secondary index has not taken yet.",
-                        lags,
-                        names,
-                        each -> each.stream().mapToLong(Lag::bytes).sum()));
-        all.metricSnapshot(
-                perIndex(
-                        "stator_index_lag_seconds",
-                        "A global secondary index has all changes that are older than this.",
-                        lags,
-                        names,
-                        each ->
-                                each.stream().mapToLong(Lag::nanos).max().orElse(0)
-                                        / NANOS_PER_SECOND));
-        all.metricSnapshot(
-                perIndex(
-                        "stator_index_repairs",
-                        "Partitions that repair a global secondary index from their items.",
-                        lags,
-                        names,
-                        each -> each.stream().filter(Lag::repairs).count()));
+        lags.forEach((index, each) -> {
+            String[] labels = names.get(index);
+            if (labels != null) {
+                long nanos = each.stream().mapToLong(Lag::nanos).max().orElse(0);
+                all.add(Metric.INDEX_LAG_SECONDS, nanos / NANOS_PER_SECOND, labels);
+                all.add(Metric.INDEX_LAG_BYTES, each.stream().mapToLong(Lag::bytes).sum(), labels);
+                all.add(Metric.INDEX_REPAIRS, each.stream().filter(Lag::repairs).count(), labels);
+            }
+        });
     }
 
-    private static void name(TableDescriptor table, Map<TableId, Labels> names) {
+    private static void name(TableDescriptor table, Map<TableId, String[]> names) {
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             names.put(
                     index.placement().id(),
-                    Labels.of(
-                            "account",
-                            table.accountId(),
-                            "table",
-                            table.name(),
-                            "index",
-                            index.name()));
+                    new String[] {table.accountId(), table.name(), index.name()});
         }
-    }
-
-    private static GaugeSnapshot perIndex(
-            String name,
-            String help,
-            Map<TableId, List<Lag>> lags,
-            Map<TableId, Labels> names,
-            ToDoubleFunction<List<Lag>> of) {
-        GaugeSnapshot.Builder gauge = gauge(name, help);
-        lags.forEach((index, each) ->
-                gauge.dataPoint(
-                        point(of.applyAsDouble(each), names.getOrDefault(index, Labels.EMPTY))));
-        return gauge.build();
-    }
-
-    static GaugeSnapshot.Builder gauge(String name, String help) {
-        return GaugeSnapshot.builder().name(name).help(help);
-    }
-
-    static GaugeDataPointSnapshot point(double value, Labels labels) {
-        return GaugeDataPointSnapshot.builder().value(value).labels(labels).build();
     }
 }

@@ -1,16 +1,11 @@
 package dev.stator.server.monitoring;
 
-import static dev.stator.server.monitoring.ProcessMetrics.gauge;
-import static dev.stator.server.monitoring.ProcessMetrics.point;
-
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubReport;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeRuntime;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
-import java.util.Locale;
 
 /** Metrics of the scrub. Each node tells of the partitions of which it has a replica with items. */
 public final class ScrubMetrics {
@@ -18,48 +13,21 @@ public final class ScrubMetrics {
 
     private ScrubMetrics() {}
 
-    public static void addTo(MetricSnapshots.Builder all, List<NodeRuntime> nodes) {
-        GaugeSnapshot.Builder age =
-                gauge(
-                        "stator_scrub_age_seconds",
-                        "The age of the oldest verification among the partitions of a node.");
-        GaugeSnapshot.Builder overdue =
-                gauge(
-                        "stator_scrub_overdue_partitions",
-                        "Partitions of a node that were not verified for two periods.");
-        GaugeSnapshot.Builder findings =
-                gauge(
-                        "stator_scrub_findings",
-                        "Findings of the scrub in the partitions of a node, by kind.");
-        GaugeSnapshot.Builder files =
-                gauge(
-                        "stator_scrub_damaged_files",
-                        "Files of a node that have failed their last check.");
+    public static void addTo(Scrape all, List<NodeRuntime> nodes) {
         for (NodeRuntime node : nodes) {
-            Labels labels = Labels.of("node", node.name());
-            node.scrubs()
-                    .ifPresent(reports -> {
-                        long oldestMillis =
-                                reports.stream().mapToLong(ScrubReport::ageMillis).max().orElse(0);
-                        age.dataPoint(point(oldestMillis / MILLIS_PER_SECOND, labels));
-                        overdue.dataPoint(
-                                point(
-                                        (double)
-                                                reports.stream()
-                                                        .filter(ScrubReport::isOverdue)
-                                                        .count(),
-                                        labels));
-                        for (ScrubFinding.Kind kind : ScrubFinding.Kind.values()) {
-                            findings.dataPoint(
-                                    point(
-                                            (double) count(reports, kind),
-                                            labels.add(
-                                                    "kind", kind.name().toLowerCase(Locale.ROOT))));
-                        }
-                    });
-            files.dataPoint(point(node.fileReport().damaged().size(), labels));
+            node.scrubs().ifPresent(reports -> addReports(all, reports, node.name()));
+            all.add(Metric.SCRUB_DAMAGED_FILES, node.fileReport().damaged().size(), node.name());
         }
-        List.of(age, overdue, findings, files).forEach(gauge -> all.metricSnapshot(gauge.build()));
+    }
+
+    private static void addReports(Scrape all, List<ScrubReport> reports, String node) {
+        long oldestMillis = reports.stream().mapToLong(ScrubReport::ageMillis).max().orElse(0);
+        long overdue = reports.stream().filter(ScrubReport::isOverdue).count();
+        all.add(Metric.SCRUB_AGE_SECONDS, oldestMillis / MILLIS_PER_SECOND, node);
+        all.add(Metric.SCRUB_OVERDUE_PARTITIONS, overdue, node);
+        for (ScrubFinding.Kind kind : ScrubFinding.Kind.values()) {
+            all.add(Metric.SCRUB_FINDINGS, count(reports, kind), node, Scrape.word(kind));
+        }
     }
 
     private static long count(List<ScrubReport> reports, ScrubFinding.Kind kind) {

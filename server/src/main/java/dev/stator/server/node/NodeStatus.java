@@ -9,6 +9,7 @@ import dev.stator.server.runtime.GroupChanges;
 import dev.stator.storage.changelog.ChangeLogStatus;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -38,5 +39,10 @@ public record NodeStatus(
     public static boolean expiresItems(TableDescriptor table) {
         var timeToLive = table.settings().timeToLive();
         return timeToLive != null && timeToLive.enabled();
+    }
+
+    /** Returns how many of the replicas pass the test. */
+    public long count(Predicate<ReplicaStatus> test) {
+        return replicas.stream().filter(test).count();
     }
 }

@@ -41,6 +41,7 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.metrics.Scrape;
 import dev.stator.server.monitoring.ArchiveMetrics;
 import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
@@ -70,7 +71,6 @@ import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -93,7 +93,7 @@ final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
     private final NodeConfig config;
-private final Settings settings;
+    private final Settings settings;
     private final int processors;
     private final MemoryBudget memory;
     private final NodeSecurity security;
@@ -139,7 +139,7 @@ private final Settings settings;
         this.processors = processors;
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
-this.settings = config.settings();
+        this.settings = config.settings();
         this.watch = new Watch(config.name());
         this.silentNodes =
                 new SilentNodes(
@@ -169,7 +169,8 @@ this.settings = config.settings();
         MultiThreadIoEventLoopGroup group = threads.rpc();
         RpcServer rpc = listenForNodes(group);
         parts.push(rpc);
-        StartFailures.checkListeners(config.self().http(), config.access(), settings.get(Setting.METRICS));
+        StartFailures.checkListeners(
+                config.self().http(), config.access(), settings.get(Setting.METRICS));
         ClusterEntry entry =
                 new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
         NodeFiles files = entry.openFiles();
@@ -224,7 +225,8 @@ this.settings = config.settings();
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
-        KnownThrottling throttling = new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
+        KnownThrottling throttling =
+                new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
         Routers own = newRouters(self, nodes, levels, transport, throttling);
         routers = Optional.of(own);
         News news = new News(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
@@ -316,16 +318,21 @@ this.settings = config.settings();
             throws IOException {
         return new NodeRuntime(
                 new NodePlan(
-                                config.name(),
-                                files.nodeId(),
-                                genesis.nodes(),
-                                ShardCount.ofNode(genesis),
-                                Timing.DEFAULT,
-                                new RouterCaches(
-                                        own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS), Optional.empty(),
-                                news, memory, settings, archive.map(opened -> opened.accessOf(genesis.clusterId())),
-new JobPorts(own.loads(threads.rpc().next()), buckets), news.throttling(), own.meter()),
-files,
+                        config.name(),
+                        files.nodeId(),
+                        genesis.nodes(),
+                        ShardCount.ofNode(genesis),
+                        Timing.DEFAULT,
+                        new RouterCaches(own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
+                        Optional.empty(),
+                        news,
+                        memory,
+                        settings,
+                        archive.map(opened -> opened.accessOf(genesis.clusterId())),
+                        new JobPorts(own.loads(threads.rpc().next()), buckets),
+                        news.throttling(),
+                        own.meter()),
+                files,
                 transport,
                 threads.ofLoops(),
                 this::nodeFailed);
@@ -372,7 +379,7 @@ files,
     private void tellMetrics(
             ClientListener server, NodeRuntime runtime, RpcServer rpc, HealthWatch health)
             throws StartException {
-        Consumer<MetricSnapshots.Builder> faults =
+        Consumer<Scrape> faults =
                 all -> {
                     ScrubMetrics.addTo(all, List.of(runtime));
                     archive.ifPresent(
@@ -389,7 +396,7 @@ files,
                             health,
                             List.of(),
                             all -> {
-                                all.metricSnapshot(ProcessMetrics.roles(config.self()));
+                                ProcessMetrics.addRoles(all, config.self());
                                 StoreMetrics.addTo(all, List.of(runtime), memory);
                                 WatchMetrics.addTo(all, watch);
                                 faults.accept(all);

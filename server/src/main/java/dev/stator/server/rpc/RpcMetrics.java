@@ -1,11 +1,7 @@
 package dev.stator.server.rpc;
 
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,47 +14,14 @@ public final class RpcMetrics {
     private RpcMetrics() {}
 
     public static void addTo(
-            MetricSnapshots.Builder all,
-            RpcServer server,
-            Optional<RpcTls> security,
-            WallClocks clocks) {
-        all.metricSnapshot(
-                GaugeSnapshot.builder()
-                        .name("stator_wall_clock_offset_seconds")
-                        .help("How far this node's clock is ahead of those of the other nodes.")
-                        .dataPoint(point(clocks.offMillis() / MILLIS_PER_SECOND, Labels.EMPTY))
-                        .build());
-        all.metricSnapshot(
-                GaugeSnapshot.builder()
-                        .name("stator_rpc_connections")
-                        .help("Connections over which other nodes send messages to this one.")
-                        .dataPoint(point(server.connections(true), Labels.of("tls", "true")))
-                        .dataPoint(point(server.connections(false), Labels.of("tls", "false")))
-                        .build());
-        security.ifPresent(tls -> addTls(all, tls));
-    }
-
-    private static void addTls(MetricSnapshots.Builder all, RpcTls tls) {
-        all.metricSnapshot(
-                CounterSnapshot.builder()
-                        .name("stator_rpc_refused")
-                        .help(
-                                "Connections whose other end did not prove to be the node it was to be.")
-                        .dataPoint(
-                                CounterDataPointSnapshot.builder()
-                                        .value((double) tls.refused().total())
-                                        .build())
-                        .build());
-        Duration left = Duration.between(Instant.now(), tls.certificate().end());
-        all.metricSnapshot(
-                GaugeSnapshot.builder()
-                        .name("stator_rpc_certificate_days_left")
-                        .help("Until the certificate of this node, or its authority, ends.")
-                        .dataPoint(point(left.toSeconds() / SECONDS_PER_DAY, Labels.EMPTY))
-                        .build());
-    }
-
-    private static GaugeDataPointSnapshot point(double value, Labels labels) {
-        return GaugeDataPointSnapshot.builder().value(value).labels(labels).build();
+            Scrape all, RpcServer server, Optional<RpcTls> security, WallClocks clocks) {
+        all.add(Metric.WALL_CLOCK_OFFSET_SECONDS, clocks.offMillis() / MILLIS_PER_SECOND);
+        all.add(Metric.RPC_CONNECTIONS, server.connections(true), "true");
+        all.add(Metric.RPC_CONNECTIONS, server.connections(false), "false");
+        security.ifPresent(tls -> {
+            Duration left = Duration.between(Instant.now(), tls.certificate().end());
+            all.add(Metric.RPC_CERTIFICATE_DAYS_LEFT, left.toSeconds() / SECONDS_PER_DAY);
+            all.add(Metric.RPC_REFUSED, tls.refused().total());
+        });
     }
 }

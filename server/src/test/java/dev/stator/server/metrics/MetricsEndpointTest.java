@@ -3,7 +3,6 @@ package dev.stator.server.metrics;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,7 +17,7 @@ class MetricsEndpointTest {
         InetAddress host = InetAddress.getLoopbackAddress();
         try (MetricsEndpoint endpoint =
                         MetricsEndpoint.start(
-                                new InetSocketAddress(host, 0), _ -> true, MetricSnapshots::of);
+                                new InetSocketAddress(host, 0), _ -> true, Scrape::new);
                 Socket slow = new Socket(host, endpoint.address().getPort())) {
             slow.getOutputStream().write("GET /metrics HTTP/1.1\r\nHo".getBytes(US_ASCII));
             // The first of these may overtake the slow one.
@@ -44,9 +43,7 @@ class MetricsEndpointTest {
         InetAddress host = InetAddress.getLoopbackAddress();
         try (MetricsEndpoint endpoint =
                         MetricsEndpoint.start(
-                                new InetSocketAddress(host, 0),
-                                "known"::equals,
-                                MetricSnapshots::of);
+                                new InetSocketAddress(host, 0), "known"::equals, Scrape::new);
                 Socket client = new Socket(host, endpoint.address().getPort())) {
             client.getOutputStream()
                     .write(

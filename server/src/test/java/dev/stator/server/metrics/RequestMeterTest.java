@@ -20,8 +20,10 @@ class RequestMeterTest {
         other.record(Operation.GET_ITEM, RequestOutcome.SUCCESS, TimeUnit.MINUTES.toNanos(1));
         other.record(Operation.GET_ITEM, RequestOutcome.THROTTLED, 1);
 
+        Scrape scrape = new Scrape();
+        RequestMeter.addTo(scrape, List.of(one, other));
         List<HistogramDataPointSnapshot> points =
-                RequestMeter.snapshot(List.of(one, other)).getDataPoints();
+                scrape.samples(Metric.REQUEST_DURATION_SECONDS, HistogramDataPointSnapshot.class);
 
         assertThat(points).hasSize(2);
         HistogramDataPointSnapshot got =

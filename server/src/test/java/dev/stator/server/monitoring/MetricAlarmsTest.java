@@ -1,11 +1,11 @@
 package dev.stator.server.monitoring;
 
-import static dev.stator.server.monitoring.ProcessMetrics.gauge;
-import static dev.stator.server.monitoring.ProcessMetrics.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import dev.stator.server.metrics.Metric;
+import dev.stator.server.metrics.Scrape;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,17 +42,18 @@ class MetricAlarmsTest {
                     rpc_certificate_days_left=29 tls_certificate_days_left=-1 | CertificateExpires CertificateExpiresSoon
                     """)
     void gaugesRaiseAlarms(String gauges, String alarms) {
-        MetricSnapshots.Builder all = MetricSnapshots.builder();
+        Scrape all = new Scrape();
         for (String each : gauges.split(" ", -1)) {
             String[] parts = each.split("=", -1);
-            Labels labels = Labels.of("node", "alpha", "kind", parts[parts.length - 1]);
-            all.metricSnapshot(
-                    gauge("stator_" + parts[0], "")
-                            .dataPoint(point(Double.parseDouble(parts[1]), labels))
-                            .build());
+            Metric gauge = Metric.valueOf(parts[0].toUpperCase(Locale.ROOT));
+            String[] labels = {"alpha", parts[parts.length - 1]};
+            all.add(
+                    gauge,
+                    Double.parseDouble(parts[1]),
+                    Arrays.copyOf(labels, gauge.labels().size()));
         }
         assertThat(
-                        MetricAlarms.of(all.build()).stream()
+                        MetricAlarms.of(all).stream()
                                 .map(condition -> condition.kind().title())
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(alarms);
