@@ -22,9 +22,7 @@ public interface GroupPort {
     void committed(LogEntry entry);
 
     /** Returns whether the store has room for more of the entries that a start has found. */
-    default boolean storeKeepsUp() {
-        return true;
-    }
+    boolean storeKeepsUp();
 
     /**
      * This replica leads. It serves once the entry at {@code ballotStartLsn} is applied and while
@@ -39,7 +37,7 @@ public interface GroupPort {
     void leadershipLost(Ballot ballot);
 
     /** This replica leads, and other members than before are committed. */
-    default void membersChanged() {}
+    void membersChanged();
 
     /**
      * This replica is no member any more. All that it has may go but for these two, which it needs
@@ -48,30 +46,26 @@ public interface GroupPort {
      * @param promised NONE where it had no vote yet
      * @param lsn of the configuration without it
      */
-    default void removed(Ballot promised, long lsn) {}
+    void removed(Ballot promised, long lsn);
 
     /** This replica has a log from now on, and no items, whatever it had. */
-    default void logStarted() {}
+    void logStarted();
 
     /** A member whose node is heard does not answer: perhaps it is not there any more. */
-    default void unanswered(NodeId member) {}
+    void unanswered(NodeId member);
 
     /**
      * The log is to be cut up to an LSN; what a member lacks of that may go into files.
      *
      * @return up to where it is cut; for the rest this is called again with each tick
      */
-    default long cuts(long toLsn) {
-        return toLsn;
-    }
+    long cuts(long toLsn);
 
     /** Whether there are such files. */
-    default boolean hasBacklog() {
-        return false;
-    }
+    boolean hasBacklog();
 
     /** A follower needs entries from them; to be answered by {@link BacklogSender#onRead}. */
-    default void backlogNeeded(NodeId follower) {}
+    void backlogNeeded(NodeId follower);
 
     /**
      * A follower needs entries that neither the log nor files hold. Repeated until it has caught up

@@ -610,6 +610,27 @@ final class GroupCluster {
         public void leadershipLost(Ballot ballot) {}
 
         @Override
+        public boolean storeKeepsUp() {
+            return true;
+        }
+
+        @Override
+        public void membersChanged() {}
+
+        @Override
+        public long cuts(long toLsn) {
+            return toLsn;
+        }
+
+        @Override
+        public boolean hasBacklog() {
+            return false;
+        }
+
+        @Override
+        public void backlogNeeded(NodeId follower) {}
+
+        @Override
         public void snapshotNeeded(NodeId follower) {
             // Copies the store as it is, at once: its transport is not what is tested here.
             SimulatedNode target = node(follower);

@@ -154,6 +154,18 @@ abstract class OneMember {
         }
 
         @Override
+        public void membersChanged() {}
+
+        @Override
+        public void logStarted() {}
+
+        @Override
+        public void unanswered(NodeId member) {}
+
+        @Override
+        public void backlogNeeded(NodeId follower) {}
+
+        @Override
         public void snapshotNeeded(NodeId follower) {
             snapshotsNeeded++;
         }

@@ -1,10 +1,15 @@
 package dev.stator.conformance.structure;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Arrows point down only, packages form no cycles, and the core is pure. */
@@ -92,6 +97,30 @@ class ArchitectureTest {
     @Test
     void packagesFormNoCycles() {
         slices().matching("dev.stator.(**)").should().beFreeOfCycles().check(classes);
+    }
+
+    /**
+     * A port is named so, or a process implements it. With a default, the simulator could leave a
+     * method out unnoticed.
+     */
+    @Test
+    void thePortsOfTheCoreHaveNoDefaultMethods() {
+        DescribedPredicate<JavaClass> isPure = resideInAnyPackage(PURE);
+        List<JavaClass> ports =
+                classes.that(isPure).stream()
+                        .filter(JavaClass::isInterface)
+                        .filter(type ->
+                                type.getSimpleName().matches(".*(Port|Host)")
+                                        || !type.getAllSubclasses().stream().allMatch(isPure))
+                        .toList();
+
+        assertThat(ports)
+                .map(JavaClass::getSimpleName)
+                .contains("ShardPort", "PartitionHost", "Requester");
+        assertThat(ports.stream().flatMap(port -> port.getAllMethods().stream()))
+                .filteredOn(
+                        method -> isPure.test(method.getOwner()) && method.reflect().isDefault())
+                .isEmpty();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.stator.core.partition;
 
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
@@ -28,6 +27,9 @@ public interface PartitionHost {
                                     + " there is room, and reads all the while."),
                     0);
 
+    /** The answer to a write that was not taken for any other reason. */
+    PartitionResponse NOT_PROPOSED = Refusals.NOT_PROPOSED;
+
     /**
      * Proposes a command to the group's log.
      *
@@ -37,17 +39,13 @@ public interface PartitionHost {
     OptionalLong propose(byte[] command);
 
     /** Asks for a call of {@link Partition#flush} after the present events. */
-    default void flushLater() {}
+    void flushLater();
 
     /** Returns the feature level that is in force. */
-    default int featureLevel() {
-        return FeatureLevel.FIRST;
-    }
+    int featureLevel();
 
     /** What a client is told whose write was not taken. */
-    default PartitionResponse notProposed() {
-        return Refusals.NOT_PROPOSED;
-    }
+    PartitionResponse notProposed();
 
     /** Whether this replica leads, and holds a lease at this moment. */
     boolean holdsLease();
@@ -83,7 +81,7 @@ public interface PartitionHost {
      * Somebody waits until the store has all that is committed: what is on its way there is not to
      * wait for long until more has come together. A hint only.
      */
-    default void hastenStore(Urgency urgency) {}
+    void hastenStore(Urgency urgency);
 
     /** How soon what is committed is to be in the store. */
     enum Urgency {
@@ -95,7 +93,7 @@ public interface PartitionHost {
     }
 
     /** Calls back after a short while if this leadership lasts: damage may be repaired by then. */
-    default void retryLater(Runnable again) {}
+    void retryLater(Runnable again);
 
     /** How a scan ends: one of the two is called. */
     interface ScanEnd {
@@ -116,14 +114,10 @@ public interface PartitionHost {
     long collectionBytesMax();
 
     /** The entries of the log above this one are in memory. */
-    default long forgottenLsn() {
-        return 0;
-    }
+    long forgottenLsn();
 
     /** A committed entry that is in memory. */
-    default LogEntry remembered(long lsn) {
-        throw new IllegalStateException("no log in memory");
-    }
+    LogEntry remembered(long lsn);
 
     /**
      * Reads what the node's change log has of the group, in the order of the log.
@@ -131,35 +125,25 @@ public interface PartitionHost {
      * @param page takes the entries; used by one other thread until the read has ended
      * @param then is told up to which LSN entries are missing; zero for none
      */
-    default void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
-        then.accept(toLsn);
-    }
+    void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then);
 
     /** The partition has taken a request for a key, or an entry of its index. */
-    default void accessed(PlacementKey key, boolean writes) {}
+    void accessed(PlacementKey key, boolean writes);
 
     /** How busy the calls to all its partitions keep the shard, from 0 to 1. */
-    default double load() {
-        return 0;
-    }
+    double load();
 
     /** The wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 
     /** Returns the latest time that a leader may have settled by now; zero without an archive. */
-    default long maySettleMicros() {
-        return 0;
-    }
+    long maySettleMicros();
 
     /** Returns null where entries are not dated: without an archive, or below its feature level. */
-    default @Nullable ClockJumps clockJumps() {
-        return null;
-    }
+    @Nullable ClockJumps clockJumps();
 
     /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
-    default boolean hasGivenUp(Caller caller) {
-        return false;
-    }
+    boolean hasGivenUp(Caller caller);
 
     /** Answers the call that {@code caller} stands for. */
     void answer(Caller caller, PartitionResponse response);
@@ -179,7 +163,7 @@ public interface PartitionHost {
     void evaluationFailed(Throwable cause);
 
     /** This leader has deleted an item whose time to live had passed. */
-    default void itemExpired() {}
+    void itemExpired();
 
     /** Takes values of a scan one after the other. */
     interface Collector {

@@ -59,32 +59,26 @@ public final class Router {
          * The request uses a table of its account that is not known to be missing. It may be told
          * twice.
          */
-        default void uses(String tableName) {}
+        void uses(String tableName);
 
         /**
          * Takes memory for what was read for the answer, until the request ends.
          *
          * @return false where there is none; what was read is dropped then
          */
-        default boolean reserve(long bytes) {
-            return true;
-        }
+        boolean reserve(long bytes);
 
         /** Whether the client is known to have given up. Nothing more is sent for it then. */
-        default boolean hasLeft() {
-            return false;
-        }
+        boolean hasLeft();
 
         /** Whether the router was refusing requests for their waiting time when this one began. */
-        default boolean meetsOverload() {
-            return false;
-        }
+        boolean meetsOverload();
 
         /** The request waits for a partition to be served again, which is no sign of load. */
-        default void awaitsLeader() {}
+        void awaitsLeader();
 
         /** A node has served a call of this estimated cost for the request. */
-        default void charge(long costNanos) {}
+        void charge(long costNanos);
     }
 
     private RouterPlace place;

@@ -2,7 +2,6 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort;
@@ -120,7 +119,7 @@ public final class SmallWorld {
                             REPLACE_AFTER_NANOS,
                             REPLACE_AFTER_NANOS),
                     SmallWorld.this::transmit,
-                    new AdminHost() {
+                    new PlainAdminHost() {
                         @Override
                         public void keyNamed(TableDescriptor table) {
                             namedKeys.add(table);

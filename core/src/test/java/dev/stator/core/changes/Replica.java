@@ -9,7 +9,7 @@ import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.partition.Partition;
-import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PlainPartitionHost;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A replica of a group of an {@link IndexedTable}, which leads or believes to. */
-final class Replica implements PartitionHost, FeedHost {
+final class Replica implements PlainPartitionHost, FeedHost {
     private final IndexedTable all;
     private final Group group;
     final Partition partition;

@@ -8,7 +8,6 @@ import dev.stator.core.node.port.ArchiveCopy;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
@@ -33,7 +32,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A real shard of a {@link ModelGroup}, on a log in a list and a {@link ModelStore}. */
-final class ModelNode implements ShardPort {
+final class ModelNode implements PlainShardPort {
     private static final long MILLIS = ModelGroup.MILLIS;
 
     final NodeId id;

@@ -26,7 +26,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps what the shard asks for; nothing completes by itself. */
-public final class ShardEffects implements ShardPort {
+public final class ShardEffects implements PlainShardPort {
     /** What a snapshot says of its partition. */
     static final byte[] STATE = new PartitionState(new Ballot(3, new NodeId(0xB, 2)), 0).encode();
 

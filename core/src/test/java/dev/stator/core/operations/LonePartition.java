@@ -4,7 +4,7 @@ import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.partition.Partition;
-import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PlainPartitionHost;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
@@ -34,7 +34,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A partition without other replicas, whose log commits at once and whose store is a map. */
-final class LonePartition implements PartitionHost {
+final class LonePartition implements PlainPartitionHost {
     private static final NodeId SELF = new NodeId(0, 1);
     private static final Ballot BALLOT = new Ballot(1, SELF);
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A host that lets nothing happen by itself: what the partition asks for waits until the test
  * completes it, in whatever order. Its store is a sorted map.
  */
-final class ScriptedHost implements PartitionHost {
+final class ScriptedHost implements PlainPartitionHost {
     /** Takes commands, gives LSNs. */
     Function<byte[], OptionalLong> log = command -> OptionalLong.empty();
 

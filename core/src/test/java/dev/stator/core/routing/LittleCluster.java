@@ -75,7 +75,7 @@ final class LittleCluster {
     }
 
     /** A client that waits for the end of its request. */
-    static final class Client implements Router.Requester {
+    static final class Client implements PlainRequester {
         private @Nullable End end;
 
         /** For what is read for its answer. */

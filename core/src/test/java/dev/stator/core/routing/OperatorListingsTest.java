@@ -143,7 +143,7 @@ class OperatorListingsTest {
     private Object run(ApiRequest request) {
         List<Object> ends = new ArrayList<>();
         router.start(
-                new Router.Requester() {
+                new PlainRequester() {
                     @Override
                     public void answer(ApiResponse response) {
                         ends.add(response);

@@ -7,6 +7,7 @@ import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PlainPartitionHost;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
@@ -117,7 +118,7 @@ final class TransactedCluster {
     // ---- Partitions
 
     /** One partition, as its successive leaders have it. */
-    private final class Replica implements PartitionHost {
+    private final class Replica implements PlainPartitionHost {
         private final ReplicaDescriptor descriptor;
         private final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
         private final List<LogEntry> log = new ArrayList<>();

@@ -1,6 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Invariants;
@@ -89,14 +88,11 @@ final class EmbeddedNodes implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CountDownLatch levelRaised = new CountDownLatch(1);
     private final ClusterNews news =
-            new ClusterNews() {
-                @Override
-                public void levelInForce(int level) {
-                    if (level == FeatureLevel.HIGHEST) {
-                        levelRaised.countDown();
-                    }
+            new ClusterNews.OfOneProcess(level -> {
+                if (level == FeatureLevel.HIGHEST) {
+                    levelRaised.countDown();
                 }
-            };
+            });
     private int stoppedForGood;
 
     /**

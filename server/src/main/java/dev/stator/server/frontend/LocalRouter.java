@@ -6,6 +6,7 @@ import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.server.runtime.LocalRequester;
 import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.LocalCalls;
 import io.netty.channel.EventLoop;
@@ -36,17 +37,9 @@ record LocalRouter(RouterRunner router, EventLoop loop, Caller caller) implement
     private ApiResponse callOnce(ApiRequest request) throws InterruptedException {
         CompletableFuture<ApiResponse> answered = new CompletableFuture<>();
         Router.Requester requester =
-                new Router.Requester() {
-                    @Override
-                    public void answer(ApiResponse response) {
-                        answered.complete(response);
-                    }
-
-                    @Override
-                    public void fail(ApiError error) {
-                        answered.completeExceptionally(new ApiException(error));
-                    }
-                };
+                new LocalRequester(
+                        answered::complete,
+                        error -> answered.completeExceptionally(new ApiException(error)));
         loop.execute(() -> router.run(request, caller, requester));
         try {
             return answered.get();

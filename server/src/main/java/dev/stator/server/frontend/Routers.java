@@ -2,7 +2,6 @@ package dev.stator.server.frontend;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
-import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
@@ -13,7 +12,6 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Recipients;
-import dev.stator.model.error.ApiError;
 import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.config.ClientAccess;
@@ -21,6 +19,7 @@ import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
 import dev.stator.server.node.LocalTransport;
+import dev.stator.server.runtime.LocalRequester;
 import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.RouterRunner;
@@ -207,17 +206,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private static boolean ask(RouterRunner probe, EventLoop loop) throws InterruptedException {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         Router.Requester requester =
-                new Router.Requester() {
-                    @Override
-                    public void answer(ApiResponse response) {
-                        answered.complete(true);
-                    }
-
-                    @Override
-                    public void fail(ApiError error) {
-                        answered.complete(false);
-                    }
-                };
+                new LocalRequester(_ -> answered.complete(true), _ -> answered.complete(false));
         loop.execute(() ->
                 probe.run(
                         new ListTablesRequest(Optional.empty(), 1),

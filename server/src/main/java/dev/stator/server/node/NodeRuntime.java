@@ -2,7 +2,6 @@ package dev.stator.server.node;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.node.port.ShardSetup;
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ArchiveReport;
@@ -21,6 +20,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.NodeArchive;
 import dev.stator.server.directory.NodeFiles;
+import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.ControlRunner;
 import dev.stator.server.runtime.EventLoop;
 import dev.stator.server.runtime.FileScrub;
@@ -514,18 +514,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     @Override
-    public boolean isWithdrawn() {
-        return plan.news().isWithdrawn();
-    }
-
-    @Override
-    public boolean mayLead() {
-        return plan.news().mayLead();
-    }
-
-    @Override
-    public ClockDispute clockDispute() {
-        return plan.news().clockDispute();
+    public ClusterNews news() {
+        return plan.news();
     }
 
     @Override

@@ -3,34 +3,58 @@ package dev.stator.server.runtime;
 import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
+import java.util.function.IntConsumer;
 
 /** What a node asks its process about the cluster, and tells it. From any thread. */
 public interface ClusterNews {
     /** For one who does not mind: all nodes are of one version, and there for ever. */
-    ClusterNews NONE = new ClusterNews() {};
+    ClusterNews NONE = new OfOneProcess(_ -> {});
 
     /** Whether the node may lead groups: not while its wall clock is wrong. */
-    default boolean mayLead() {
-        return true;
-    }
+    boolean mayLead();
 
-    default ClockDispute clockDispute() {
-        return ClockDispute.NONE;
-    }
+    ClockDispute clockDispute();
 
     /** Whether the node fails its canaries, so that others should lead where they can. */
-    default boolean isWithdrawn() {
-        return false;
-    }
+    boolean isWithdrawn();
 
     /** The highest feature level that every node of the cluster offers at present. */
-    default int offeredLevel() {
-        return FeatureLevel.HIGHEST;
-    }
+    int offeredLevel();
 
     /** This feature level is in force. */
-    default void levelInForce(int level) {}
+    void levelInForce(int level);
 
     /** The cluster has these nodes, or had them a moment ago. */
-    default void nodesKnown(NodeList nodes) {}
+    void nodesKnown(NodeList nodes);
+
+    /** All nodes have one version and one clock, and no canaries. */
+    record OfOneProcess(IntConsumer onLevel) implements ClusterNews {
+        @Override
+        public boolean mayLead() {
+            return true;
+        }
+
+        @Override
+        public ClockDispute clockDispute() {
+            return ClockDispute.NONE;
+        }
+
+        @Override
+        public boolean isWithdrawn() {
+            return false;
+        }
+
+        @Override
+        public int offeredLevel() {
+            return FeatureLevel.HIGHEST;
+        }
+
+        @Override
+        public void levelInForce(int level) {
+            onLevel.accept(level);
+        }
+
+        @Override
+        public void nodesKnown(NodeList nodes) {}
+    }
 }

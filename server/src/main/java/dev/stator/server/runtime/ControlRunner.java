@@ -41,6 +41,8 @@ public final class ControlRunner implements EventLoop.Owner {
     /** For one that only listens. */
     private static final long IDLE_TICK_NANOS = 1_000_000_000L;
 
+    private static final int PARTITIONS_MAX = 8_192;
+
     private final EventLoop loop;
     private final long incomingBytesMax;
     private final MemDs memDs;
@@ -85,6 +87,7 @@ public final class ControlRunner implements EventLoop.Owner {
                                 usage,
                                 changes,
                                 replicas,
+                                PARTITIONS_MAX,
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
                                 hasBuckets,
@@ -96,10 +99,12 @@ public final class ControlRunner implements EventLoop.Owner {
     }
 
     private static StreamPeriods streamPeriods() {
-return new StreamPeriods(TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION_SECONDS.number()), TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_SHARD_SECONDS.number()));
-}
+        return new StreamPeriods(
+                TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION_SECONDS.number()),
+                TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_SHARD_SECONDS.number()));
+    }
 
-/** Fails the loop, and with it the node. */
+    /** Fails the loop, and with it the node. */
     private void jobsFailed(Throwable cause) {
         loop.execute(() -> {
             throw new IllegalStateException("the worker of jobs has failed", cause);
@@ -112,6 +117,7 @@ return new StreamPeriods(TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION
             UsageGauge gauge,
             GroupChanges changes,
             OwnReplicas replicas,
+            int partitionsMax,
             int shardsOfEachTable,
             JobWorker jobWorker,
             boolean hasBuckets,
@@ -119,6 +125,7 @@ return new StreamPeriods(TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION
             boolean settlesAtOnce,
             Optional<ArchivePort> archive)
             implements AdminHost {
+
         @Override
         public long incrementMillisMin() {
             return JavaProperty.INCREMENT_MILLIS_MIN.number();

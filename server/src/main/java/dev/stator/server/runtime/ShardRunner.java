@@ -101,45 +101,23 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
         void systemLeadership(boolean leads, long ballotRound);
 
         /** Of all indexes, where all nodes are in this process. */
-        default Optional<IndexProgress> indexes() {
-            return Optional.empty();
-        }
+        Optional<IndexProgress> indexes();
 
         /** Returns empty if the node has no scrub. */
-        default Optional<NodeScrub> scrub() {
-            return Optional.empty();
-        }
+        Optional<NodeScrub> scrub();
 
         /** Returns empty if the node has no archive. */
-        default Optional<NodeSpool> spool() {
-            return Optional.empty();
-        }
+        Optional<NodeSpool> spool();
 
-        default boolean diskIsFull() {
-            return false;
-        }
+        boolean diskIsFull();
 
-        default boolean diskIsExhausted() {
-            return false;
-        }
+        boolean diskIsExhausted();
 
-        default Throttling throttling() {
-            return Throttling.OFF;
-        }
+        Throttling throttling();
 
-        default void itemExpired(TableId table) {}
+        void itemExpired(TableId table);
 
-        default boolean isWithdrawn() {
-            return false;
-        }
-
-        default boolean mayLead() {
-            return true;
-        }
-
-        default ClockDispute clockDispute() {
-            return ClockDispute.NONE;
-        }
+        ClusterNews news();
 
         void fail(Throwable cause);
     }
@@ -439,17 +417,17 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public boolean isWithdrawn() {
-        return node.isWithdrawn();
+        return node.news().isWithdrawn();
     }
 
     @Override
     public boolean mayLead() {
-        return node.mayLead();
+        return node.news().mayLead();
     }
 
     @Override
     public ClockDispute clockDispute() {
-        return node.clockDispute();
+        return node.news().clockDispute();
     }
 
     @Override
@@ -460,6 +438,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public void applyToStore(StoreBatch batch) {
         node.storeLoop().apply(setup.index(), batch);
+    }
+
+    @Override
+    public void repairStore(StoreBatch batch) {
+        applyToStore(batch);
     }
 
     @Override

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
@@ -19,6 +18,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.XxHash64;
 import dev.stator.replication.NodeId;
+import dev.stator.server.runtime.LocalRequester;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -146,18 +146,7 @@ class OperationBindingsTest {
                         List.of(node),
                         CALLER.region());
         Router router = new Router(place, RouterLimits.DEFAULT, 1, authorizer, sent::add);
-        Router.Requester requester =
-                new Router.Requester() {
-                    @Override
-                    public void answer(ApiResponse response) {
-                        ends.add(response);
-                    }
-
-                    @Override
-                    public void fail(ApiError error) {
-                        ends.add(error);
-                    }
-                };
+        Router.Requester requester = new LocalRequester(ends::add, ends::add);
         router.start(requester, request, CALLER, 0, NOW_MILLIS);
         router.flush();
     }

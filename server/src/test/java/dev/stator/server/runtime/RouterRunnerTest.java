@@ -2,15 +2,12 @@ package dev.stator.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
-import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
-import dev.stator.model.error.ApiError;
 import dev.stator.replication.NodeId;
 import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
@@ -41,14 +38,6 @@ class RouterRunnerTest {
         loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).syncUninterruptibly();
     }
 
-    private static final class Ignored implements Router.Requester {
-        @Override
-        public void answer(ApiResponse response) {}
-
-        @Override
-        public void fail(ApiError error) {}
-    }
-
     /** The first question goes to nobody; the second cannot be sent; then comes the third. */
     @Test
     void itGoesOnAfterAMistakeInSending() throws InterruptedException {
@@ -67,7 +56,10 @@ class RouterRunnerTest {
                         RouterClocks.of(System::nanoTime),
                         _ -> {});
         loop.execute(() ->
-                router.run(new ListTablesRequest(Optional.empty(), 1), CALLER, new Ignored()));
+                router.run(
+                        new ListTablesRequest(Optional.empty(), 1),
+                        CALLER,
+                        new LocalRequester(_ -> {}, _ -> {})));
         assertThat(third.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -83,7 +75,7 @@ class RouterRunnerTest {
                                         router.run(
                                                 new ListTablesRequest(Optional.empty(), 1),
                                                 CALLER,
-                                                new Ignored());
+                                                new LocalRequester(_ -> {}, _ -> {}));
                                     }
                                     return sent.size();
                                 })

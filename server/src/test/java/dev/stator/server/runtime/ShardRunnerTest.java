@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubLimits;
@@ -22,6 +23,7 @@ import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -158,6 +160,39 @@ class ShardRunnerTest {
             return Optional.of(
                     new NodeScrub(
                             ScrubLimits.DEFAULT, evidence, NodeId::toString, Optional.empty()));
+        }
+
+        @Override
+        public Optional<IndexProgress> indexes() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<NodeSpool> spool() {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean diskIsFull() {
+            return false;
+        }
+
+        @Override
+        public boolean diskIsExhausted() {
+            return false;
+        }
+
+        @Override
+        public Throttling throttling() {
+            return Throttling.OFF;
+        }
+
+        @Override
+        public void itemExpired(TableId table) {}
+
+        @Override
+        public ClusterNews news() {
+            return ClusterNews.NONE;
         }
 
         @Override

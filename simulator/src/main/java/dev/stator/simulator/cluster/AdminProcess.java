@@ -9,7 +9,11 @@ import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.core.wire.ThrottlingMode;
@@ -17,6 +21,7 @@ import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A node's auto-admin. */
 final class AdminProcess {
@@ -67,7 +72,24 @@ final class AdminProcess {
 
     private final class Host implements AdminHost {
         @Override
+        @NotSimulated
         public void keyNamed(TableDescriptor table) {}
+
+        @Override
+        @NotSimulated
+        public void groupChanged(GroupRoute before, GroupRoute after) {}
+
+        @Override
+        @NotSimulated
+        public int shardsOfEachTable() {
+            return 1;
+        }
+
+        @Override
+        @NotSimulated
+        public void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+            reply.accept(FeatureLevel.NO_HEALTH_YET);
+        }
 
         @Override
         public int offeredLevel() {

@@ -7,6 +7,7 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -56,6 +57,12 @@ final class ArchiveProcess implements ArchivePort {
     @Override
     public String location() {
         return archive.keeping().place();
+    }
+
+    @Override
+    @NotSimulated
+    public List<String> places() {
+        return List.of(location());
     }
 
     @Override

@@ -172,6 +172,36 @@ final class RouterProcess {
         }
 
         @Override
+        @NotSimulated
+        public void uses(String tableName) {}
+
+        @Override
+        @NotSimulated
+        public boolean reserve(long bytes) {
+            return true;
+        }
+
+        @Override
+        @NotSimulated
+        public boolean hasLeft() {
+            return false;
+        }
+
+        @Override
+        @NotSimulated
+        public boolean meetsOverload() {
+            return false;
+        }
+
+        @Override
+        @NotSimulated
+        public void awaitsLeader() {}
+
+        @Override
+        @NotSimulated
+        public void charge(long costNanos) {}
+
+        @Override
         public void answer(ApiResponse response) {
             send(() -> call.answered(response));
         }

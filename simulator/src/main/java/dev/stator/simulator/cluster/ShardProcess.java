@@ -8,7 +8,6 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SplitLimits;
@@ -58,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one shard of a node: gives it events with the time of the node's clock, lets it flush after
  * each batch of them, and takes its effects to network, WAL and store.
  */
-final class ShardProcess implements ShardPort, Uploader.Shard {
+final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     /** Events that come within this time are one batch. */
     private static final long BATCH_NANOS_MAX = 100_000;
 

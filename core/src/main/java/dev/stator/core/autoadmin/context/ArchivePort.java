@@ -26,9 +26,7 @@ public interface ArchivePort {
      * Returns the archive's place by a name that holds under any later configuration, and then
      * other places in which this node may have earlier epochs.
      */
-    default List<String> places() {
-        return List.of(location());
-    }
+    List<String> places();
 
     /** Gives the node's spool its orders. */
     void obey(ArchiveOrders orders);

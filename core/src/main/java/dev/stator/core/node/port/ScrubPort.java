@@ -26,9 +26,7 @@ public interface ScrubPort {
     void keepEvidence(GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept);
 
     /** Returns empty if the process can have no archive. */
-    default Optional<ArchiveCopy> archive() {
-        return Optional.empty();
-    }
+    Optional<ArchiveCopy> archive();
 
     /** Reports the first finding of its kind and replica in a pass that this shard leads. */
     void found(GroupId group, ScrubFinding finding);

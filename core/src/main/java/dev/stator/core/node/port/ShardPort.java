@@ -44,29 +44,23 @@ public interface ShardPort {
     void applyToStore(StoreBatch batch);
 
     /** Applies a batch that replaces a damaged range, and repeats the group's last position. */
-    default void repairStore(StoreBatch batch) {
-        applyToStore(batch);
-    }
+    void repairStore(StoreBatch batch);
 
     /** Returns the keys that the store cannot read. A range delete over them clears the damage. */
-    default StoreRanges damage() {
-        return StoreRanges.NONE;
-    }
+    StoreRanges damage();
 
     /**
      * Returns whether the store has met a damaged file, and does not know yet which keys it has
      * lost.
      */
-    default boolean storeIsBeingSalvaged() {
-        return false;
-    }
+    boolean storeIsBeingSalvaged();
 
     /**
      * Reports that no replica of this shard has any of these keys, after the batches given so far.
      * The shard calls it soon after the start and when the damage changes. The store forgets damage
      * that all shards have disowned.
      */
-    default void disownDamage(StoreRanges damage) {}
+    void disownDamage(StoreRanges damage);
 
     /** Reads one value of the store. The completion gets null if there is none. */
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
@@ -140,9 +134,7 @@ public interface ShardPort {
      * Returns when the newest entry of the change log expires, in milliseconds since 1970, or zero
      * if there is none.
      */
-    default long logKeptUntilMillis() {
-        return 0;
-    }
+    long logKeptUntilMillis();
 
     /** A node keeps entries for lagging members for this long. */
     Duration BACKLOG_KEPT = Duration.ofHours(1);
@@ -191,7 +183,7 @@ public interface ShardPort {
     void flushLog(Runnable then);
 
     /** Hints that a request waits for the batches that the store was given so far. */
-    default void hastenStore(Urgency urgency) {}
+    void hastenStore(Urgency urgency);
 
     /**
      * Reports how far an index has got with a partition that this shard leads. It is called before
@@ -200,11 +192,10 @@ public interface ShardPort {
      * @param recordedBytes the size of all change records that the partition ever had
      * @param takenBytes the size of those that the index has taken
      */
-    default void indexProgressed(
-            TableId index, GroupId source, long recordedBytes, long takenBytes) {}
+    void indexProgressed(TableId index, GroupId source, long recordedBytes, long takenBytes);
 
     /** Reports that a partition which this shard leads has begun or finished repairing an index. */
-    default void repairsIndex(GroupId source, TableId index, boolean repairs) {}
+    void repairsIndex(GroupId source, TableId index, boolean repairs);
 
     /**
      * Waits a short while at most until a global secondary index has all earlier writes to its
@@ -213,25 +204,19 @@ public interface ShardPort {
      * @param table the table or index that is read
      * @return false if no write is known to be missing, in which case {@code then} never runs
      */
-    default boolean awaitIndex(TableId table, Runnable then) {
-        return false;
-    }
+    boolean awaitIndex(TableId table, Runnable then);
 
     /**
      * Returns whether the node's disk has no room for more than what it has taken already: clients'
      * writes are refused, and reads go on.
      */
-    default boolean diskIsFull() {
-        return false;
-    }
+    boolean diskIsFull();
 
     /**
      * Returns whether the disk is so full that the store is not flushed: followers take few more
      * entries.
      */
-    default boolean diskIsExhausted() {
-        return false;
-    }
+    boolean diskIsExhausted();
 
     /**
      * Returns whether the store keeps up with its batches. The shard takes no writes while it does
@@ -246,39 +231,25 @@ public interface ShardPort {
      */
     long storeBehindNanos();
 
-    default SplitLimits splitLimits() {
-        return SplitLimits.DEFAULT;
-    }
+    SplitLimits splitLimits();
 
     /** Returns empty if the shard neither scrubs nor takes part in the scrubs of others. */
-    default Optional<ScrubPort> scrub() {
-        return Optional.empty();
-    }
+    Optional<ScrubPort> scrub();
 
     /** Returns empty if the node has no archive. */
-    default Optional<SpoolPort> spool() {
-        return Optional.empty();
-    }
+    Optional<SpoolPort> spool();
 
     /** Returns the throttling that is in force. It is cheap enough to ask for each request. */
-    default Throttling throttling() {
-        return Throttling.OFF;
-    }
+    Throttling throttling();
 
     /** Returns whether this node fails its canaries, so that others should lead where they can. */
-    default boolean isWithdrawn() {
-        return false;
-    }
+    boolean isWithdrawn();
 
     /** Returns whether this node may lead groups. */
-    default boolean mayLead() {
-        return true;
-    }
+    boolean mayLead();
 
     /** Returns how the wall clock has last differed from those of the other nodes. */
-    default ClockDispute clockDispute() {
-        return ClockDispute.NONE;
-    }
+    ClockDispute clockDispute();
 
     /** Returns the wall clock in milliseconds since 1970. */
     long wallClockMillis();
@@ -286,7 +257,7 @@ public interface ShardPort {
     /**
      * Reports that this node has begun to serve a group as its leader, or has lost the leadership.
      */
-    default void serves(GroupId group, boolean serves) {}
+    void serves(GroupId group, boolean serves);
 
     /**
      * Reports that this node has gained or lost the leadership of the system group, in a ballot
@@ -303,15 +274,15 @@ public interface ShardPort {
     void applyFailed(GroupId group, RuntimeException cause);
 
     /** Reports that a replica has damage, and refuses those keys until they are repaired. */
-    default void damageFound(GroupId group, String detail) {}
+    void damageFound(GroupId group, String detail);
 
-    default void damageRepaired(GroupId group) {}
+    void damageRepaired(GroupId group);
 
     /** Counts an item that a leader of this shard has deleted for its time to live. */
-    default void itemExpired(TableId table) {}
+    void itemExpired(TableId table);
 
     /** Reports a value that passes its checksum but cannot be decoded. */
-    default void undecodable(GroupId group, byte[] key, String detail) {}
+    void undecodable(GroupId group, byte[] key, String detail);
 
     /** Reports that a replica has stopped for good. The other members carry the group. */
     void replicaStopped(GroupId group, String reason);

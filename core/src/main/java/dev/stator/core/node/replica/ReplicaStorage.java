@@ -446,7 +446,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public PartitionResponse notProposed() {
-        return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.super.notProposed();
+        return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.NOT_PROPOSED;
     }
 
     @Override

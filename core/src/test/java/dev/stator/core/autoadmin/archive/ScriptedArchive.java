@@ -61,6 +61,11 @@ final class ScriptedArchive implements ArchivePort {
     }
 
     @Override
+    public List<String> places() {
+        return List.of(location());
+    }
+
+    @Override
     public String location() {
         return store.place;
     }

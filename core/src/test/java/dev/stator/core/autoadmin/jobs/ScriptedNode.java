@@ -57,6 +57,11 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
+    public List<String> places() {
+        return List.of(location());
+    }
+
+    @Override
     public String location() {
         return "scripted";
     }

@@ -1,0 +1,110 @@
+package dev.stator.core.node;
+
+import dev.stator.core.admission.Throttling;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.node.port.SpoolPort;
+import dev.stator.core.partition.ClockDispute;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.util.Optional;
+
+/** A sound node without an archive, for tests that replace only some answers. */
+public interface PlainShardPort extends ShardPort {
+    @Override
+    default void repairStore(StoreBatch batch) {
+        applyToStore(batch);
+    }
+
+    @Override
+    default boolean storeIsBeingSalvaged() {
+        return false;
+    }
+
+    @Override
+    default void disownDamage(StoreRanges damage) {}
+
+    @Override
+    default long logKeptUntilMillis() {
+        return 0;
+    }
+
+    @Override
+    default void hastenStore(Urgency urgency) {}
+
+    @Override
+    default void indexProgressed(
+            TableId index, GroupId source, long recordedBytes, long takenBytes) {}
+
+    @Override
+    default void repairsIndex(GroupId source, TableId index, boolean repairs) {}
+
+    @Override
+    default boolean awaitIndex(TableId table, Runnable then) {
+        return false;
+    }
+
+    @Override
+    default boolean diskIsFull() {
+        return false;
+    }
+
+    @Override
+    default boolean diskIsExhausted() {
+        return false;
+    }
+
+    @Override
+    default SplitLimits splitLimits() {
+        return SplitLimits.DEFAULT;
+    }
+
+    @Override
+    default Optional<ScrubPort> scrub() {
+        return Optional.empty();
+    }
+
+    @Override
+    default Optional<SpoolPort> spool() {
+        return Optional.empty();
+    }
+
+    @Override
+    default Throttling throttling() {
+        return Throttling.OFF;
+    }
+
+    @Override
+    default boolean isWithdrawn() {
+        return false;
+    }
+
+    @Override
+    default boolean mayLead() {
+        return true;
+    }
+
+    @Override
+    default ClockDispute clockDispute() {
+        return ClockDispute.NONE;
+    }
+
+    @Override
+    default void serves(GroupId group, boolean serves) {}
+
+    @Override
+    default void damageFound(GroupId group, String detail) {}
+
+    @Override
+    default void damageRepaired(GroupId group) {}
+
+    @Override
+    default void itemExpired(TableId table) {}
+
+    @Override
+    default void undecodable(GroupId group, byte[] key, String detail) {}
+}

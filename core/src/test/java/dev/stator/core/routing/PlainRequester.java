@@ -1,0 +1,28 @@
+package dev.stator.core.routing;
+
+/** A client that waits, and has room for every answer. */
+public interface PlainRequester extends Router.Requester {
+    @Override
+    default void uses(String tableName) {}
+
+    @Override
+    default boolean reserve(long bytes) {
+        return true;
+    }
+
+    @Override
+    default boolean hasLeft() {
+        return false;
+    }
+
+    @Override
+    default boolean meetsOverload() {
+        return false;
+    }
+
+    @Override
+    default void awaitsLeader() {}
+
+    @Override
+    default void charge(long costNanos) {}
+}

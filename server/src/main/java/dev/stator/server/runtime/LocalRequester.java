@@ -1,0 +1,44 @@
+package dev.stator.server.runtime;
+
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.routing.Router;
+import dev.stator.model.error.ApiError;
+import java.util.function.Consumer;
+
+/** Waits for a request of this process itself, which has no client and takes no share of memory. */
+public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> failed)
+        implements Router.Requester {
+    @Override
+    public void answer(ApiResponse response) {
+        answered.accept(response);
+    }
+
+    @Override
+    public void fail(ApiError error) {
+        failed.accept(error);
+    }
+
+    @Override
+    public void uses(String tableName) {}
+
+    @Override
+    public boolean reserve(long bytes) {
+        return true;
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return false;
+    }
+
+    @Override
+    public boolean meetsOverload() {
+        return false;
+    }
+
+    @Override
+    public void awaitsLeader() {}
+
+    @Override
+    public void charge(long costNanos) {}
+}

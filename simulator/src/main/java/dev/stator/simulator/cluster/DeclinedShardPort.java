@@ -1,0 +1,54 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.partition.ClockDispute;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+
+/** The part of a shard's port that the simulator does not run. */
+abstract class DeclinedShardPort implements ShardPort {
+    @Override
+    @NotSimulated
+    public final boolean mayLead() {
+        return true;
+    }
+
+    @Override
+    @NotSimulated
+    public final ClockDispute clockDispute() {
+        return ClockDispute.NONE;
+    }
+
+    @Override
+    @NotSimulated
+    public final boolean storeIsBeingSalvaged() {
+        return false;
+    }
+
+    @Override
+    @NotSimulated
+    public final void indexProgressed(
+            TableId index, GroupId source, long recordedBytes, long takenBytes) {}
+
+    @Override
+    @NotSimulated
+    public final boolean awaitIndex(TableId table, Runnable then) {
+        return false;
+    }
+
+    @Override
+    @NotSimulated
+    public final void serves(GroupId group, boolean serves) {}
+
+    @Override
+    @NotSimulated
+    public final void damageFound(GroupId group, String detail) {}
+
+    @Override
+    @NotSimulated
+    public final void damageRepaired(GroupId group) {}
+
+    @Override
+    @NotSimulated
+    public final void itemExpired(TableId table) {}
+}
