@@ -30,7 +30,7 @@ class TidyTest {
             Pattern.compile(".*/(util|utils|helper|helpers|common|impl)/.*");
     private static final Pattern METHOD_START =
             Pattern.compile(
-                    "    (?! )(?!return |throw |new |else |case )[\\w<>@\\[\\], .?&]+\\(.*");
+                    "    (?! )(?!return |throw |new |else |case |@\\w+\\()[\\w<>@\\[\\], .?&]+\\(.*");
 
     @Test
     void filesAreNotTooLong() {
