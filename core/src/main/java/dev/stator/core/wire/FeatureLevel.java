@@ -151,6 +151,9 @@ public final class FeatureLevel {
     /** Followers hold their copies of entries back from the archive, and upload digests. */
     public static final int HELD_COPIES = 10;
 
+    /** The items of backups, transfers and jobs state their format version. */
+    public static final int FORMAT_VERSIONS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 
@@ -262,9 +265,8 @@ public final class FeatureLevel {
             case AdminRequest.DescribeStreamShards _ -> WHOLE_STREAMS_ONLY;
             case AdminRequest.ListInsights _ -> new AdminResponse.InsightsList(List.of(), false);
             case AdminRequest.DescribeConsumption _ -> new AdminResponse.Failed(NO_INSIGHTS_YET);
-            case AdminRequest.UpdateTable update
-                    when update.change() instanceof TableChange.InsightsSetting ->
-                    new AdminResponse.Failed(NO_INSIGHTS_YET);
+            case AdminRequest.UpdateTable update ->
+                    new AdminResponse.Failed(notYet(update.change()));
             case AdminRequest.DescribeStream _ ->
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(
@@ -304,6 +306,19 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(
                             notYet(DerivedLevels.ofAdminMessageAdminRequest(request)));
         };
+    }
+
+    /** Returns the error for a change that needs a higher level than the one in force. */
+    public static Optional<ApiError> refusalOf(TableChange change, int inForce) {
+        return DerivedLevels.ofTableChange(change) <= inForce
+                ? Optional.empty()
+                : Optional.of(notYet(change));
+    }
+
+    private static ApiError notYet(TableChange change) {
+        return change instanceof TableChange.InsightsSetting
+                ? NO_INSIGHTS_YET
+                : notYet(DerivedLevels.ofTableChange(change));
     }
 
     private static ApiError notYet(int level) {

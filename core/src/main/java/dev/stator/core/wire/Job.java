@@ -7,8 +7,7 @@ import dev.stator.generator.Tag;
 import java.util.Optional;
 
 /**
- * Long work of the cluster that survives the death of any process. The system group stores a job in
- * the encoding of messages.
+ * Long work of the cluster that survives the death of any process. The system group stores it.
  *
  * @param id from the numbers of tables, so it is never used again. A restore has that of its target
  * @param endedMillis zero until it ends

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Messages as text that shows everything, arrays included: two are equal exactly if their texts
  * are.
  */
-final class Described {
+public final class Described {
     private static final Set<Class<?>> NOT_LOOKED_INTO =
             Set.of(
                     ArchivedMoments.class,
@@ -46,7 +46,7 @@ final class Described {
         return COMPONENTS.computeIfAbsent(record, Class::getRecordComponents);
     }
 
-    static String text(@Nullable Object value) {
+    public static String text(@Nullable Object value) {
         return switch (value) {
             case null -> "null";
             case byte[] bytes -> "x" + HexFormat.of().formatHex(bytes);
@@ -140,7 +140,7 @@ final class Described {
      * What all records and constants that a value can be made of begin with in its text. Tables and
      * attribute values are not looked into: their codecs have tests of their own.
      */
-    static Set<String> kinds(Class<?> type) {
+    public static Set<String> kinds(Class<?> type) {
         return KINDS.computeIfAbsent(
                 type,
                 asked -> {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Makes messages of every kind from a seed, by looking at what the sealed interfaces permit and
  * what the records are made of; so a kind that is added is tried without anybody thinking of it.
  */
-final class RandomMessages {
+public final class RandomMessages {
     /** From here on what could nest does not. */
     private static final int DEPTH_MAX = 13;
 
@@ -65,7 +65,7 @@ final class RandomMessages {
      *
      * @param wanted one of {@link Described#kinds}
      */
-    RandomMessages(long seed, String wanted) {
+    public RandomMessages(long seed, String wanted) {
         this.random = new SplittableRandom(seed);
         this.wanted = wanted;
     }
@@ -75,7 +75,7 @@ final class RandomMessages {
     }
 
     /** An instance of a class or of a generic type such as {@code List<Item>}. */
-    Object value(Type type) {
+    public Object value(Type type) {
         depth++;
         made++;
         try {

@@ -120,12 +120,18 @@ final class StoredLevels {
             case "nodes" -> OptionalInt.of(3);
             case "events" -> OptionalInt.of(4);
             case "archive" -> OptionalInt.of(item.get("History") == null ? 9 : 10);
-            case "backup" -> OptionalInt.of(ofBackup(BackupRecords.decode(item)));
+            case "backup" ->
+                    OptionalInt.of(Math.max(ofFormat(item), ofBackup(BackupRecords.decode(item))));
             case "part" -> OptionalInt.of(6);
-            case "jobs" -> OptionalInt.of(item.get("Attempts") == null ? 9 : 10);
-            case "throttling", "transfer" -> OptionalInt.of(9);
+            case "jobs" -> OptionalInt.of(item.get("Attempts") == null ? ofFormat(item) : 10);
+            case "transfer" -> OptionalInt.of(ofFormat(item));
+            case "throttling" -> OptionalInt.of(9);
             default -> OptionalInt.empty();
         };
+    }
+
+    private static int ofFormat(Item item) {
+        return item.get("FormatVersion") == null ? 9 : 10;
     }
 
     private static int ofBackup(Backup backup) {

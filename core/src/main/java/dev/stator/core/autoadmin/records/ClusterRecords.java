@@ -75,9 +75,9 @@ public final class ClusterRecords {
         throttling = new SystemRecord<>(ThrottlingItem.FORMAT, partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
-        jobs = new SystemRecord<>(JobList.FORMAT, partition, writer);
-        transfers = new TransferRecords(partition, writer);
-        backups = new BackupRecords(partition, writer);
+        jobs = new SystemRecord<>(JobList.format(this::level), partition, writer);
+        transfers = new TransferRecords(partition, writer, this::level);
+        backups = new BackupRecords(partition, writer, this::level);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 

@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.Job;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
@@ -8,7 +7,6 @@ import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -38,17 +37,21 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
     private static final String JOBS = "Jobs";
     private static final String ATTEMPTS = "Attempts";
 
-    static final RecordFormat<JobList> FORMAT =
-            new RecordFormat<>(
-                    PlacementKey.of(KIND, CLUSTER),
-                    NONE,
-                    JobList::decode,
-                    JobList::encode,
-                    list -> SystemItems.hasVersion(list.version()));
-
     public JobList {
         jobs = List.copyOf(jobs);
         attempts = Collections.unmodifiableSortedMap(new TreeMap<>(attempts));
+    }
+
+    /**
+     * @param level tells the feature level in force
+     */
+    static RecordFormat<JobList> format(IntSupplier level) {
+        return new RecordFormat<>(
+                PlacementKey.of(KIND, CLUSTER),
+                NONE,
+                JobList::decode,
+                (list, writeId) -> list.encode(level.getAsInt(), writeId),
+                list -> SystemItems.hasVersion(list.version()));
     }
 
     public Optional<Job> find(long id) {
@@ -86,12 +89,10 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
 
     /** Returns the bytes that a job takes in the item. */
     public static Bytes encoded(Job job) {
-        BinaryWriter out = new BinaryWriter();
-        DerivedCodec.writeJob(out, job);
-        return out.toBytes();
+        return StoredFormat.JOB.encode(job);
     }
 
-    private Item encode(String writeId) {
+    private Item encode(int level, String writeId) {
         List<AttributeValue> encoded = new ArrayList<>();
         for (Job job : jobs) {
             encoded.add(new AttributeValue.B(encoded(job)));
@@ -100,6 +101,7 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
         item.put(SystemItems.PARTITION_KEY, KIND);
         item.put(SystemItems.SORT_KEY, CLUSTER);
         item.put(JOBS, new AttributeValue.L(encoded));
+        StoredFormat.JOB.putVersion(item, level);
         if (!attempts.isEmpty()) {
             BinaryWriter writer = new BinaryWriter();
             writer.writeVarint(attempts.size());
@@ -117,12 +119,7 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
     private static JobList decode(Item item) {
         List<Job> jobs = new ArrayList<>();
         for (AttributeValue element : SystemItems.list(item, JOBS)) {
-            if (!(element instanceof AttributeValue.B(Bytes bytes))) {
-                throw new MalformedEncodingException("not a job");
-            }
-            BinaryReader reader = new BinaryReader(bytes);
-            jobs.add(DerivedCodec.readJob(reader));
-            reader.expectEnd();
+            jobs.add(StoredFormat.JOB.decode(item, element));
         }
         SortedMap<Long, Integer> attempts = new TreeMap<>();
         if (item.get(ATTEMPTS) instanceof AttributeValue.B(Bytes bytes)) {

@@ -55,13 +55,19 @@ import org.jspecify.annotations.Nullable;
  * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, HasManifest, Tokens
  *                                      (EpochRecord), RecordVersion, WriteId; from level 9 on
  * pk "jobs"     sk "cluster"           Jobs (JobList), RecordVersion, WriteId; from level 9 on
+ * pk "backup"   sk account "/" name "/backup/" identifier
+ *                                      Backup (StoredFormat), RecordVersion, WriteId; from
+ *                                      level 9 on
+ * pk "transfer" sk identifier, in 16 hexadecimal digits
+ *                                      Transfer (StoredFormat), RecordVersion, WriteId; from
+ *                                      level 9 on
  * pk "throttling" sk "cluster"         Setting (ThrottlingSetting), RecordVersion, WriteId; from
  *                                      level 9 on, once an operator has changed it
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *
- * WriteId names the write that stored the item. By it a writer finds out whether a write with an
- * unknown outcome took effect.
+ * From level 10 on, backups, transfers and jobs have a FormatVersion. WriteId names the write that
+ * stored the item. By it a writer finds out whether a write with an unknown outcome took effect.
  */
 public final class SystemItems {
     /** The id of the table whose only partition is the system group. */

@@ -41,7 +41,7 @@ abstract class StartTask extends ClientTask {
     static Optional<AdminResponse> repeated(
             AdminContext context, AdminRequest.StartTransfer request) {
         TableDescriptor table = request.table();
-        return context.records().transfers().all().descendingMap().values().stream()
+        return context.records().transfers().byKey().descendingMap().values().stream()
                 .filter(known -> request.clientToken().equals(Optional.of(known.clientToken())))
                 .filter(known ->
                         known.table().accountId().equals(table.accountId())

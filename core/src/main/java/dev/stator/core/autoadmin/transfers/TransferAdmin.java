@@ -107,7 +107,7 @@ public final class TransferAdmin {
                         && request.tableName().isPresent()
                         && request.name().isEmpty();
         List<Transfer> found =
-                records.all().headMap(request.beforeId(), false).descendingMap().values().stream()
+                records.byKey().headMap(request.beforeId(), false).descendingMap().values().stream()
                         .filter(each ->
                                 each.table().accountId().equals(request.accountId())
                                         && each.spec().kind() == request.kind())

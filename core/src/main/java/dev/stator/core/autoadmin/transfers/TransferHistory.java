@@ -107,7 +107,7 @@ final class TransferHistory {
     }
 
     private Optional<Transfer> surplus() {
-        Collection<Transfer> all = records.all().values();
+        Collection<Transfer> all = records.byKey().values();
         if (all.size() <= RECORDS_MAX && records.sizeBytes() <= BYTES_MAX) {
             return all.stream()
                     .filter(Transfer::hasEnded)

@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.agenda.Agenda;
+import dev.stator.core.transfer.Transfer;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.RandomMessages;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.Item;
@@ -233,6 +235,37 @@ class TableRecordsTest {
         assertThat(deposed.commits).containsExactly(Commit.CONFLICT);
         assertThat(deposed.records.level()).isEqualTo(level);
         assertThat(new Admin().loaded().records.level()).isEqualTo(FeatureLevel.HIGHEST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.FORMAT_VERSIONS - 1, FeatureLevel.FORMAT_VERSIONS})
+    void aTransferHasTheFormatOfItsLevelAndNeverChangesAfterItsEnd(int level) {
+        Transfer any = (Transfer) new RandomMessages(1, "").value(Transfer.class);
+        Transfer running = any.with(Transfer.Outcome.inProgress(Transfer.Counts.NONE));
+        Transfer ended =
+                any.with(
+                        new Transfer.Outcome(
+                                Transfer.Status.COMPLETED,
+                                1,
+                                Transfer.Counts.NONE,
+                                Optional.empty()));
+        Admin admin = new Admin().loaded();
+        TransferRecords transfers = admin.records.transfers();
+        admin.records.raise(ClusterLevel.FIRST.raisedTo(level, 1), _ -> {});
+        admin.finish();
+
+        for (Transfer transfer : List.of(running, ended)) {
+            transfers.put(transfer, _ -> {});
+            admin.finish();
+            assertThat(transfers.unfinished()).hasSize(transfer.hasEnded() ? 0 : 1);
+        }
+
+        Item item = store.in(TransferRecords.FORMAT.range()).getFirst();
+        assertThat(item.get(StoredFormat.FORMAT_VERSION) != null)
+                .isEqualTo(level == FeatureLevel.FORMAT_VERSIONS);
+        assertThat(SystemItems.number(item, SystemItems.RECORD_VERSION)).isEqualTo(2);
+        assertThatThrownBy(() -> transfers.put(running, _ -> {}))
+                .isInstanceOf(Invariants.Violation.class);
     }
 
     @Test
