@@ -21,6 +21,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-storage</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -29,6 +30,15 @@
   <build>
     <finalName>${project.artifactId}</finalName>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -16,10 +16,25 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-interchange</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

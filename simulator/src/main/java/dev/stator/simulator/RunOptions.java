@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.generator.Withers;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.OptionalInt;
  * @param size empty where the seed draws a small cluster
  * @param upgradeFrom the released level that the cluster begins at; empty where the seed decides
  */
+@Withers
 public record RunOptions(
         int faultSeconds,
         int clients,
@@ -23,7 +25,8 @@ public record RunOptions(
         long strikesMax,
         PlantedBug bug,
         Optional<ClusterSize> size,
-        OptionalInt upgradeFrom) {
+        OptionalInt upgradeFrom)
+        implements RunOptionsWithers {
     public static final long ALL_STRIKES = Long.MAX_VALUE;
 
     public static final RunOptions DEFAULT =
@@ -43,25 +46,7 @@ public record RunOptions(
         }
     }
 
-    public RunOptions withBug(PlantedBug planted) {
-        return new RunOptions(
-                faultSeconds, clients, faults, strikesMax, planted, size, upgradeFrom);
-    }
-
     public RunOptions withSize(ClusterSize large) {
-        return new RunOptions(
-                faultSeconds, clients, faults, strikesMax, bug, Optional.of(large), upgradeFrom);
-    }
-
-    public RunOptions withFaults(List<Fault> kinds) {
-        return new RunOptions(faultSeconds, clients, kinds, strikesMax, bug, size, upgradeFrom);
-    }
-
-    public RunOptions withStrikes(long most) {
-        return new RunOptions(faultSeconds, clients, faults, most, bug, size, upgradeFrom);
-    }
-
-    public RunOptions withFaultSeconds(int most) {
-        return new RunOptions(most, clients, faults, strikesMax, bug, size, upgradeFrom);
+        return withSize(Optional.of(large));
     }
 }

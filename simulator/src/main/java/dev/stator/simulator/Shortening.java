@@ -34,8 +34,8 @@ final class Shortening {
     /** From none on: what fails with few faults may pass with some more, and fail again. */
     private void leaveOutStrikes(long strikes) {
         for (long most = 0; most < strikes && runsLeft > 0; most++) {
-            if (fails(shortest.withStrikes(most))) {
-                shortest = shortest.withStrikes(most);
+            if (fails(shortest.withStrikesMax(most))) {
+                shortest = shortest.withStrikesMax(most);
                 return;
             }
         }

@@ -31,7 +31,7 @@ class RecoveryHistoryTest {
                 .mapToObj(round ->
                         run(
                                 RecoveryHistory.seedOf(incident, round),
-                                round == 0 ? options : options.withStrikes(1)));
+                                round == 0 ? options : options.withStrikesMax(1)));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class RecoveryHistoryTest {
 
     @Test
     void clocksThatJumpBeyondThePeriodOfATableExpireNothing() {
-        assertThat(run(3_000_053, RunOptions.DEFAULT.withStrikes(1)).violations())
+        assertThat(run(3_000_053, RunOptions.DEFAULT.withStrikesMax(1)).violations())
                 .as("./stator-simulator --seed 3000053")
                 .isEmpty();
     }
@@ -76,14 +76,14 @@ class RecoveryHistoryTest {
 
     @Test
     void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
-        assertThat(run(3_000_226, RunOptions.DEFAULT.withStrikes(2)).violations())
+        assertThat(run(3_000_226, RunOptions.DEFAULT.withStrikesMax(2)).violations())
                 .as("./stator-simulator --seed 3000226")
                 .isEmpty();
     }
 
     @Test
     void aNewEpochSoonAfterACorrectionGivesNoMomentBeforeItsBeginning() {
-        assertThat(run(3_000_283, RunOptions.DEFAULT.withStrikes(2)).violations())
+        assertThat(run(3_000_283, RunOptions.DEFAULT.withStrikesMax(2)).violations())
                 .as("./stator-simulator --seed 3000283")
                 .isEmpty();
     }
@@ -91,7 +91,7 @@ class RecoveryHistoryTest {
     @Test
     void oneSeedIsOneHistory() {
         long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
-        RunOptions options = RunOptions.DEFAULT.withStrikes(1);
+        RunOptions options = RunOptions.DEFAULT.withStrikesMax(1);
         assertThat(run(seed, options).digest()).isEqualTo(run(seed, options).digest());
     }
 

@@ -149,7 +149,7 @@ class SimulationTest {
     /** The seed found that a short snapshot slowed writers for as long as a clock was negative. */
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
-        RunOptions few = RunOptions.DEFAULT.withFaults(List.of(Fault.CRASH)).withStrikes(2);
+        RunOptions few = RunOptions.DEFAULT.withFaults(List.of(Fault.CRASH)).withStrikesMax(2);
         Verdict verdict = run(3, few);
         passes(verdict);
         assertThat(verdict.extent().strikes()).isEqualTo(2);

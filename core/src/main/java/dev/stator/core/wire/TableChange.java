@@ -49,7 +49,7 @@ public sealed interface TableChange {
             implements ThroughputChange {}
 
     @Tag(value = 2, since = FeatureLevel.FIRST)
-    record DeletionProtection(boolean enabled) implements TableChange {}
+    record DeletionProtection(boolean enabled) implements Immediate {}
 
     @Tag(value = 3, since = FeatureLevel.FIRST)
     record StorageClass(TableClass tableClass) implements TableChange {}
@@ -76,7 +76,7 @@ public sealed interface TableChange {
      * @param indexName of a global index, or {@link Insights#OF_TABLE}
      */
     @Tag(value = 30, since = FeatureLevel.THROTTLING)
-    record InsightsSetting(String indexName, Optional<Insights.Mode> mode) implements TableChange {}
+    record InsightsSetting(String indexName, Optional<Insights.Mode> mode) implements Immediate {}
 
     /**
      * Another key for the encryption at rest.
@@ -101,6 +101,11 @@ public sealed interface TableChange {
     @Tag(value = 9, since = FeatureLevel.FIRST)
     record IndexAndMore(IndexChange index, ThroughputChange more) implements TableChange {}
 
+    /**
+     * A setting that is in effect once it is committed, whatever else is changing about the table.
+     */
+    sealed interface Immediate extends TableChange {}
+
     /** What is made or dropped while the table is in use, one at a time. */
     sealed interface IndexChange extends TableChange {}
 
@@ -109,5 +114,5 @@ public sealed interface TableChange {
 
     /** Sets tags and removes tags; a table has fifty at most. */
     @Tag(value = 6, since = FeatureLevel.FIRST)
-    record Tags(SequencedMap<String, String> set, List<String> removed) implements TableChange {}
+    record Tags(SequencedMap<String, String> set, List<String> removed) implements Immediate {}
 }

@@ -8,6 +8,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,17 @@ class FeatureLevelTest {
                         .isEqualTo(latestIn(message));
             }
         }
+    }
+
+    @Test
+    void aChangeOfATableIsRefusedBelowItsLevel() {
+        TableChange expiry = new TableChange.ExpirySetting(true, "at");
+        TableChange insights = new TableChange.InsightsSetting("", Optional.empty());
+
+        assertThat(FeatureLevel.refusalOf(expiry, 1)).contains(FeatureLevel.NO_STREAMS_YET);
+        assertThat(FeatureLevel.refusalOf(expiry, 2)).isEmpty();
+        assertThat(FeatureLevel.refusalOf(insights, 8)).contains(FeatureLevel.NO_INSIGHTS_YET);
+        assertThat(FeatureLevel.refusalOf(insights, 9)).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.stator.generator.processor;
 
 import dev.stator.generator.Protocol;
+import dev.stator.generator.Withers;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.util.List;
@@ -17,7 +18,12 @@ import javax.lang.model.util.ElementFilter;
 /** Runs the emitters for each annotated type, and turns their complaints into compile errors. */
 public final class Generator extends AbstractProcessor {
     private static final Map<Class<? extends Annotation>, Function<TypeElement, List<SourceFile>>>
-            EMITTERS = Map.of(Protocol.class, Generator::protocol);
+            EMITTERS =
+                    Map.of(
+                            Protocol.class,
+                            Generator::protocol,
+                            Withers.class,
+                            type -> List.of(WitherEmitter.emit(type)));
 
     @Override
     public Set<String> getSupportedAnnotationTypes() {

@@ -113,6 +113,24 @@ class GeneratorTest {
                 .contains("Fields.readList(in, 15, ");
     }
 
+    @Test
+    void aWitherChangesOneComponentAndKeepsItsNullness() throws IOException {
+        assertThat(
+                        errors(
+                                "package p; @dev.stator.generator.Withers record M(int one, @org.jspecify.annotations.Nullable String two) implements MWithers {}"))
+                .isEmpty();
+        assertThat(Files.readString(output.resolve("p/MWithers.java")))
+                .contains(
+                        "M withTwo(java.lang.@org.jspecify.annotations.Nullable String two)",
+                        "new M(one(), two)");
+    }
+
+    @Test
+    void onlyARecordHasWithers() {
+        assertThat(errors("package p; @dev.stator.generator.Withers class M {}"))
+                .containsExactly("M must be a record without type parameters");
+    }
+
     private List<String> errors(String declarations, String handWritten) {
         return errors(
                 """

@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Withers;
 import java.util.List;
 
 /** An index of a table. */
@@ -19,6 +20,7 @@ public sealed interface SecondaryIndex {
      *
      * @param state the status, and whether items that were there before are still being added
      */
+    @Withers
     record Global(
             String name,
             IndexKeySchema keySchema,
@@ -26,7 +28,7 @@ public sealed interface SecondaryIndex {
             State state,
             Throughput throughput,
             Placement placement)
-            implements SecondaryIndex {
+            implements SecondaryIndex, SecondaryIndexGlobalWithers {
 
         /** An index that is wanted but has no partitions yet. */
         public Global(
@@ -36,18 +38,6 @@ public sealed interface SecondaryIndex {
                 State state,
                 Throughput throughput) {
             this(name, keySchema, projection, state, throughput, Placement.NONE);
-        }
-
-        public Global withState(State changed) {
-            return new Global(name, keySchema, projection, changed, throughput, placement);
-        }
-
-        public Global withThroughput(Throughput changed) {
-            return new Global(name, keySchema, projection, state, changed, placement);
-        }
-
-        public Global withPlacement(Placement changed) {
-            return new Global(name, keySchema, projection, state, throughput, changed);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Withers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,12 +14,14 @@ import java.util.function.Function;
  * @param partitions in the order of their ranges, which cover all keys without gap or overlap;
  *     empty until the table has them, and in its {@link #outline}
  */
+@Withers
 public record TableDescriptor(
         TableIdentity identity,
         TableStatus status,
         TableSchema schema,
         TableSettings settings,
-        List<PartitionDescriptor> partitions) {
+        List<PartitionDescriptor> partitions)
+        implements TableDescriptorWithers {
     public TableDescriptor {
         partitions = List.copyOf(partitions);
     }
@@ -87,25 +90,5 @@ public record TableDescriptor(
             all.addAll(index.placement().partitions());
         }
         return all;
-    }
-
-    public TableDescriptor withIdentity(TableIdentity changed) {
-        return new TableDescriptor(changed, status, schema, settings, partitions);
-    }
-
-    public TableDescriptor withStatus(TableStatus changed) {
-        return new TableDescriptor(identity, changed, schema, settings, partitions);
-    }
-
-    public TableDescriptor withSchema(TableSchema changed) {
-        return new TableDescriptor(identity, status, changed, settings, partitions);
-    }
-
-    public TableDescriptor withSettings(TableSettings changed) {
-        return new TableDescriptor(identity, status, schema, changed, partitions);
-    }
-
-    public TableDescriptor withPartitions(List<PartitionDescriptor> changed) {
-        return new TableDescriptor(identity, status, schema, settings, changed);
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import dev.stator.generator.Withers;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param restored null unless a restore has filled the table
  * @param insights by the name of the global index, or {@link Insights#OF_TABLE}
  */
+@Withers
 public record TableSettings(
         Billing billing,
         Storage storage,
@@ -27,7 +29,8 @@ public record TableSettings(
         @Nullable PointInTimeRecovery recovery,
         @Nullable Restore restore,
         @Nullable Restored restored,
-        SequencedMap<String, Insights> insights) {
+        SequencedMap<String, Insights> insights)
+        implements TableSettingsWithers {
     public TableSettings {
         tags = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(tags));
         insights = Collections.unmodifiableSortedMap(new TreeMap<>(insights));
@@ -108,135 +111,13 @@ public record TableSettings(
     /** The restore that has filled a table, and when it ended. */
     public record Restored(Restore restore, long endedMillis) {}
 
-    public TableSettings withBilling(Billing changed) {
-        return new TableSettings(
-                changed,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withStorage(Storage changed) {
-        return new TableSettings(
-                billing,
-                changed,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withStream(@Nullable Stream changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                changed,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withTimeToLive(@Nullable TimeToLive changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                changed,
-                deletionProtection,
-                tags,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withDeletionProtection(boolean changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                changed,
-                tags,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withTags(SequencedMap<String, String> changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                changed,
-                recovery,
-                restore,
-                restored,
-                insights);
-    }
-
-    public TableSettings withRecovery(@Nullable PointInTimeRecovery changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                changed,
-                restore,
-                restored,
-                insights);
-    }
-
     /**
      * @param changed null to disable
      */
     public TableSettings withInsights(String indexName, @Nullable Insights changed) {
         SequencedMap<String, Insights> all = new TreeMap<>(insights);
         all.compute(indexName, (_, _) -> changed);
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery,
-                restore,
-                restored,
-                all);
-    }
-
-    public TableSettings withRestore(@Nullable Restore changed) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery,
-                changed,
-                restored,
-                insights);
+        return withInsights(all);
     }
 
     /**
@@ -244,16 +125,11 @@ public record TableSettings(
      * now, since earlier moments have only a part of the items.
      */
     public TableSettings restoredAt(long nowMillis) {
-        return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                deletionProtection,
-                tags,
-                recovery == null ? null : new PointInTimeRecovery(recovery.periodDays(), nowMillis),
-                null,
-                new Restored(Objects.requireNonNull(restore), nowMillis),
-                insights);
+        return withRecovery(
+                        recovery == null
+                                ? null
+                                : new PointInTimeRecovery(recovery.periodDays(), nowMillis))
+                .withRestore(null)
+                .withRestored(new Restored(Objects.requireNonNull(restore), nowMillis));
     }
 }

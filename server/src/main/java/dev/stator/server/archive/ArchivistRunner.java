@@ -54,8 +54,8 @@ final class ArchivistRunner implements AutoCloseable {
         long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
         this.options =
                 ArchivistOptions.of(memoryBytes)
-                        .withHoleWait(TimeUnit.MILLISECONDS.toMicros(holeMillis))
-                        .withSizeBound(access.sizeBytesMax());
+                        .withHoleWaitMicros(TimeUnit.MILLISECONDS.toMicros(holeMillis))
+                        .withSizeBoundBytes(access.sizeBytesMax());
         DoubleSupplier yieldsTo =
                 () -> archivist != null && archivist.isBehind() ? 0 : clientLoad.getAsDouble();
         this.thread =

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.generator.Withers;
 import dev.stator.simulator.engine.Latency;
 
 /**
@@ -11,17 +12,7 @@ import dev.stator.simulator.engine.Latency;
  * @param flushEvery between two flushes of the store: what is not flushed is lost in a crash
  * @param itemCacheBytes how much a shard remembers of its store
  */
+@Withers
 public record NodeConditions(
-        Latency sync, Latency apply, Latency read, Latency flushEvery, long itemCacheBytes) {
-    public NodeConditions withSync(Latency changed) {
-        return new NodeConditions(changed, apply, read, flushEvery, itemCacheBytes);
-    }
-
-    public NodeConditions withApply(Latency changed) {
-        return new NodeConditions(sync, changed, read, flushEvery, itemCacheBytes);
-    }
-
-    public NodeConditions withRead(Latency changed) {
-        return new NodeConditions(sync, apply, changed, flushEvery, itemCacheBytes);
-    }
-}
+        Latency sync, Latency apply, Latency read, Latency flushEvery, long itemCacheBytes)
+        implements NodeConditionsWithers {}

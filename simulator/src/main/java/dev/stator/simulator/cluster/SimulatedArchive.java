@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.generator.Withers;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param archivesAll whether the setting is given; otherwise only tables that enable point-in-time
  *     recovery are archived
  */
+@Withers
 public record SimulatedArchive(
         SimulatedObjectStore store,
         UUID cluster,
@@ -18,7 +20,8 @@ public record SimulatedArchive(
         long uploadPeriodMillis,
         long settleLagMillis,
         long spoolBytesMax,
-        Keeping keeping) {
+        Keeping keeping)
+        implements SimulatedArchiveWithers {
     /**
      * Where and how the objects are kept.
      *
@@ -37,31 +40,6 @@ public record SimulatedArchive(
         public Keeping within(long bytes) {
             return new Keeping(place, bytes, periodMicros);
         }
-    }
-
-    public SimulatedArchive with(Keeping other) {
-        return new SimulatedArchive(
-                store,
-                cluster,
-                seal,
-                archivesAll,
-                uploadPeriodMillis,
-                settleLagMillis,
-                spoolBytesMax,
-                other);
-    }
-
-    /** Returns the same settings for another cluster. */
-    public SimulatedArchive of(UUID other) {
-        return new SimulatedArchive(
-                store,
-                other,
-                seal,
-                archivesAll,
-                uploadPeriodMillis,
-                settleLagMillis,
-                spoolBytesMax,
-                keeping);
     }
 
     public SimulatedPlace place() {

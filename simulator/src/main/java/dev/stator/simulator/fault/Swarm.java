@@ -3,6 +3,7 @@ package dev.stator.simulator.fault;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.generator.Withers;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
@@ -34,6 +35,7 @@ import java.util.SplittableRandom;
  * @param expiring whether there is a table whose items expire
  * @param upgraded whether the cluster begins with a released version and is upgraded node by node
  */
+@Withers
 public record Swarm(
         List<Fault> lots,
         long everyNanosMax,
@@ -49,7 +51,8 @@ public record Swarm(
         UsualConditions usual,
         boolean backlogs,
         boolean expiring,
-        boolean upgraded) {
+        boolean upgraded)
+        implements SwarmWithers {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
@@ -138,26 +141,7 @@ public record Swarm(
                 lots.addAll(List.of(kind, kind));
             }
         }
-        return usual.with(lots);
-    }
-
-    private Swarm with(List<Fault> others) {
-        return new Swarm(
-                others,
-                everyNanosMax,
-                shards,
-                widePartitions,
-                bulk,
-                indexed,
-                transacted,
-                streamed,
-                moving,
-                rolling,
-                specialized,
-                usual,
-                backlogs,
-                expiring,
-                upgraded);
+        return usual.withLots(lots);
     }
 
     /** The same without the rare kinds, which leave less room for those that show a planted bug. */
@@ -241,22 +225,12 @@ public record Swarm(
         all.addAll(kinds);
         all.removeAll(List.of(Fault.DAMAGE, Fault.DRIFT));
         all.removeAll(RARE);
-        return new Swarm(
-                all,
-                everyNanosMax,
-                shards,
-                0,
-                bulk,
-                indexed,
-                transacted,
-                streamed,
-                false,
-                rolling,
-                false,
-                usual,
-                backlogs,
-                false,
-                false);
+        return withLots(all)
+                .withWidePartitions(0)
+                .withMoving(false)
+                .withSpecialized(false)
+                .withExpiring(false)
+                .withUpgraded(false);
     }
 
     private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {

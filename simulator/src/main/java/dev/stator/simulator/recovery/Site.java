@@ -105,7 +105,7 @@ final class Site {
 
     void restart(SimulatedArchive.Keeping keeping) {
         stop();
-        archive = archive.with(keeping);
+        archive = archive.withKeeping(keeping);
         api.pass(Duration.ofSeconds(1));
         start();
     }
@@ -158,7 +158,7 @@ final class Site {
         return new Site(
                 newName("new"),
                 cluster.another(),
-                archive.of(new UUID(random.nextLong(), random.nextLong())));
+                archive.withCluster(new UUID(random.nextLong(), random.nextLong())));
     }
 
     // ---- Tables and backups

@@ -51,14 +51,9 @@ final class UpdateTask extends TableTask {
     }
 
     private void decide(TableRecord before) {
-        if (FeatureLevel.isAboutStreams(request.change())
-                && records().level() < FeatureLevel.STREAMS) {
-            fail(FeatureLevel.NO_STREAMS_YET);
-            return;
-        }
-        if (request.change() instanceof TableChange.InsightsSetting
-                && records().level() < FeatureLevel.THROTTLING) {
-            fail(FeatureLevel.NO_INSIGHTS_YET);
+        Optional<ApiError> tooEarly = FeatureLevel.refusalOf(request.change(), records().level());
+        if (tooEarly.isPresent()) {
+            fail(tooEarly.get());
             return;
         }
         TableDescriptor table = before.table();
@@ -131,9 +126,7 @@ final class UpdateTask extends TableTask {
                     TableChange.EncryptionKey _,
                     TableChange.StreamSetting _,
                     TableChange.ExpirySetting _,
-                    TableChange.InsightsSetting _,
-                    TableChange.DeletionProtection _,
-                    TableChange.Tags _ ->
+                    TableChange.Immediate _ ->
                     after;
         };
     }
@@ -142,13 +135,18 @@ final class UpdateTask extends TableTask {
         return table.withStatus(TableStatus.UPDATING);
     }
 
-    /** Routers throttle by one tag, and count keys for Contributor Insights. */
+    /**
+     * Routers need every immediate setting, but for deletion protection and the tags that do not
+     * throttle.
+     */
     @Override
     boolean needsAnnouncement() {
-        return request.change() instanceof TableChange.InsightsSetting
-                || (request.change() instanceof TableChange.Tags(var set, var removed)
-                        && (set.containsKey(ThrottlingTag.KEY)
-                                || removed.contains(ThrottlingTag.KEY)));
+        return switch (request.change()) {
+            case TableChange.Tags(var set, var removed) ->
+                    set.containsKey(ThrottlingTag.KEY) || removed.contains(ThrottlingTag.KEY);
+            case TableChange.DeletionProtection _ -> false;
+            case TableChange other -> other instanceof TableChange.Immediate;
+        };
     }
 
     /**
@@ -158,10 +156,7 @@ final class UpdateTask extends TableTask {
     @Override
     boolean takesEffectLater() {
         return switch (request.change()) {
-            case TableChange.DeletionProtection _,
-                    TableChange.InsightsSetting _,
-                    TableChange.Tags _ ->
-                    false;
+            case TableChange.Immediate _ -> false;
             case TableChange.ThroughputChange _,
                     TableChange.StreamSetting _,
                     TableChange.ExpirySetting _,
@@ -189,9 +184,7 @@ final class UpdateTask extends TableTask {
                     TableChange.IndexLimits _,
                     TableChange.EncryptionKey _,
                     TableChange.ExpirySetting _,
-                    TableChange.InsightsSetting _,
-                    TableChange.DeletionProtection _,
-                    TableChange.Tags _ ->
+                    TableChange.Immediate _ ->
                     false;
         };
     }

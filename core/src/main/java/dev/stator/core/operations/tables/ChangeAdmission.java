@@ -48,10 +48,7 @@ final class ChangeAdmission {
             default -> {}
         }
         switch (change) {
-            case TableChange.DeletionProtection _,
-                    TableChange.ExpirySetting _,
-                    TableChange.InsightsSetting _,
-                    TableChange.Tags _ -> {}
+            case TableChange.Immediate _, TableChange.ExpirySetting _ -> {}
             case TableChange.StreamSetting _ -> checkQuiet(Optional.empty());
             case TableChange.EncryptionKey key -> checkEncryption(key);
             case TableChange.Capacity capacity -> checkCapacity(capacity);

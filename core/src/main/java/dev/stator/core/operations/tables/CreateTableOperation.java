@@ -174,19 +174,16 @@ public final class CreateTableOperation {
                         .flatMap(sse -> EncryptionRules.keyArn(sse, context))
                         .map(Encryption::with)
                         .orElse(Encryption.NONE);
-        return new TableSettings(
-                new TableSettings.Billing(mode, throughput, onDemandSince),
-                new TableSettings.Storage(options.tableClass().orElse(null), null, encryption),
-                options.stream()
-                        .flatMap(StreamSpecification::streamViewType)
-                        .map(type -> StreamRules.enabled(type, context.arrivedAtMillis()))
-                        .orElse(null),
-                null,
-                options.deletionProtectionEnabled().orElse(false),
-                tags,
-                null,
-                null,
-                null,
-                new LinkedHashMap<>());
+        return TableSettings.of(new TableSettings.Billing(mode, throughput, onDemandSince))
+                .withStorage(
+                        new TableSettings.Storage(
+                                options.tableClass().orElse(null), null, encryption))
+                .withStream(
+                        options.stream()
+                                .flatMap(StreamSpecification::streamViewType)
+                                .map(type -> StreamRules.enabled(type, context.arrivedAtMillis()))
+                                .orElse(null))
+                .withDeletionProtection(options.deletionProtectionEnabled().orElse(false))
+                .withTags(tags);
     }
 }

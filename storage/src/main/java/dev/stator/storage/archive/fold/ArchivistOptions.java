@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.generator.Withers;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param slackMicros how much more is kept than a window shows, so that there is time to pin its
  *     earliest moment
  */
+@Withers
 public record ArchivistOptions(
         long memoryBytes,
         long holeWaitMicros,
@@ -22,7 +24,8 @@ public record ArchivistOptions(
         long checkPeriodMicros,
         long mergePeriodMicros,
         long graceMicros,
-        long slackMicros) {
+        long slackMicros)
+        implements ArchivistOptionsWithers {
 
     private static final int MEMORY_BYTES_MIN = 4 << 10;
     private static final int PART_BYTES_MAX = 8 << 20;
@@ -47,39 +50,6 @@ public record ArchivistOptions(
                 TimeUnit.DAYS.toMicros(1),
                 TimeUnit.SECONDS.toMicros(10),
                 TimeUnit.MINUTES.toMicros(10));
-    }
-
-    public ArchivistOptions withHoleWait(long micros) {
-        return new ArchivistOptions(
-                memoryBytes,
-                micros,
-                sizeBoundBytes,
-                checkPeriodMicros,
-                mergePeriodMicros,
-                graceMicros,
-                slackMicros);
-    }
-
-    public ArchivistOptions withSizeBound(long bytes) {
-        return new ArchivistOptions(
-                memoryBytes,
-                holeWaitMicros,
-                bytes,
-                checkPeriodMicros,
-                mergePeriodMicros,
-                graceMicros,
-                slackMicros);
-    }
-
-    public ArchivistOptions withCheckPeriod(long micros) {
-        return new ArchivistOptions(
-                memoryBytes,
-                holeWaitMicros,
-                sizeBoundBytes,
-                micros,
-                mergePeriodMicros,
-                graceMicros,
-                slackMicros);
     }
 
     /**

@@ -56,7 +56,7 @@ public final class LastFold {
             Manifest.Head head,
             long memoryBytes,
             Predicate<LogObjectName> belongs) {
-        ArchivistOptions options = ArchivistOptions.of(memoryBytes).withHoleWait(0);
+        ArchivistOptions options = ArchivistOptions.of(memoryBytes).withHoleWaitMicros(0);
         this.epoch = epoch;
         this.published = published;
         this.belongs = belongs;

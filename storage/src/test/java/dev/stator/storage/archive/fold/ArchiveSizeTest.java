@@ -106,7 +106,7 @@ class ArchiveSizeTest {
 
     @Test
     void theBoundOfSizeShortensWindows() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
+        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup log = new OneGroup(archive, 1);
         archive.drain();
         long began = archive.nowMicros;
@@ -124,7 +124,7 @@ class ArchiveSizeTest {
 
     @Test
     void aTableThatDoesNotFitIsGivenUpUntilTheBoundChanges() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
+        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup small = new OneGroup(archive, 1);
         OneGroup large = new OneGroup(archive, 2);
         small.fill(0, 10, 1000);
@@ -140,7 +140,7 @@ class ArchiveSizeTest {
         assertThat(store.sizeBytes(archive.epoch().layersPrefix())).isLessThan(20_000);
         assertThat(archive.itemsAt(small.table, small.window().latestMicros())).hasSize(10);
 
-        archive.options = archive.options.withSizeBound(10 * BOUND_BYTES);
+        archive.options = archive.options.withSizeBoundBytes(10 * BOUND_BYTES);
         archive.succeed();
         status = archive.drain();
         assertThat(status.wantedBases()).containsExactly(large.group);
@@ -149,7 +149,7 @@ class ArchiveSizeTest {
 
     @Test
     void aPinnedTableIsNotGivenUpWithinTheBound() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
+        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup log = new OneGroup(archive, 1);
         log.fill(0, 100, 1000);
         archive.pins.add(new Pin(log.table, archive.nowMicros));

@@ -135,7 +135,7 @@ class CopiesTest {
 
     @Test
     void theDefaultArchiveHoldsNothing() {
-        first.options = first.options.withSizeBound(1 << 30);
+        first.options = first.options.withSizeBoundBytes(1 << 30);
         writeAndCopy(true);
         first.pins.clear();
         pass(2, DAY);

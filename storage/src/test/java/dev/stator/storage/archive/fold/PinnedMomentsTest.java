@@ -25,7 +25,7 @@ class PinnedMomentsTest {
             new TestArchive(
                     store,
                     BlockSeal.PLAIN,
-                    ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
+                    ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
     private final OneGroup log = new OneGroup(archive, 1);
 
     private Pin pinNow() {
