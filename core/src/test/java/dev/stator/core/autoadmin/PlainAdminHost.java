@@ -1,16 +1,22 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.autoadmin.context.AdminHost;
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.OldArchivePort;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The answers of a host in which the tests of auto-admin vary nothing. */
+/** A node without an archive or jobs, for tests that replace only some answers. */
 public interface PlainAdminHost extends AdminHost {
     @Override
     default void nodesKnown(NodeList nodes) {}
@@ -44,5 +50,46 @@ public interface PlainAdminHost extends AdminHost {
     @Override
     default long incrementMillisMin() {
         return TimeUnit.MINUTES.toMillis(15);
+    }
+
+    @Override
+    default int offeredLevel() {
+        return FeatureLevel.HIGHEST;
+    }
+
+    @Override
+    default void levelInForce(int level) {}
+
+    @Override
+    default void throttlingKnown(ThrottlingSetting setting) {}
+
+    @Override
+    default int shardsOfEachTable() {
+        return 1;
+    }
+
+    @Override
+    default Optional<ArchivePort> archive() {
+        return Optional.empty();
+    }
+
+    @Override
+    default JobWorker jobWorker() {
+        return JobWorker.NONE;
+    }
+
+    @Override
+    default Optional<OldArchivePort> oldArchives() {
+        return Optional.empty();
+    }
+
+    @Override
+    default boolean hasBuckets() {
+        return false;
+    }
+
+    @Override
+    default NodeUsage usage() {
+        return NodeUsage.NONE;
     }
 }

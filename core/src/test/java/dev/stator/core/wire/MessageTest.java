@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.PlainAdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address.Role;
@@ -28,7 +29,12 @@ class MessageTest {
     @Test
     void rolesTakeExactlyTheMessagesThatAreForThem() {
         AutoAdmin admin =
-                new AutoAdmin(Address.admin(NODE), List.of(), AdminPeriods.of(0), _ -> {}, _ -> {});
+                new AutoAdmin(
+                        Address.admin(NODE),
+                        List.of(),
+                        AdminPeriods.of(0),
+                        _ -> {},
+                        (PlainAdminHost) _ -> {});
         MemDs memDs = new MemDs(Address.memDs(NODE), _ -> {}, () -> {});
         admin.systemLeadership(1, true, 0, 0); // Only a leading auto-admin handles every kind.
         for (int seed = 0; seed < MESSAGES; seed++) {
