@@ -10,4 +10,9 @@
   <artifactId>stator-generator</artifactId>
   <name>Stator generator</name>
   <description>The annotation processor that derives codecs and with-methods from records. It runs in the compiler and is not shipped.</description>
+
+  <properties>
+    <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
+  </properties>
 </project>
