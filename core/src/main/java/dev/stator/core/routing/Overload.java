@@ -30,7 +30,7 @@ public enum Overload {
     /** Returns the cause of an error; empty where it is no refusal under load. */
     public static Optional<Overload> of(ApiError error) {
         for (Overload cause : values()) {
-            if (cause.message.equals(error.message())) {
+            if (cause.error().equals(error)) {
                 return Optional.of(cause);
             }
         }

@@ -46,19 +46,24 @@ public record KeySchema(KeyAttribute partitionKey, @Nullable KeyAttribute sortKe
      * @throws ApiException (validation)
      */
     public void validateKey(Item key) {
+        validateKey(key, Messages.KEY_SCHEMA_MISMATCH);
+    }
+
+    /** The same, with another message for a key that has other attributes or types. */
+    public void validateKey(Item key, String mismatch) {
         if (key.attributes().size() != (sortKey == null ? 1 : 2)) {
-            throw ApiException.validation(Messages.KEY_SCHEMA_MISMATCH);
+            throw ApiException.validation(mismatch);
         }
-        validateKeyAttribute(key, partitionKey);
+        validateKeyAttribute(key, partitionKey, mismatch);
         if (sortKey != null) {
-            validateKeyAttribute(key, sortKey);
+            validateKeyAttribute(key, sortKey, mismatch);
         }
     }
 
-    private void validateKeyAttribute(Item key, KeyAttribute attribute) {
+    private void validateKeyAttribute(Item key, KeyAttribute attribute, String mismatch) {
         AttributeValue value = key.get(attribute.name());
         if (value == null || !attribute.type().matches(value)) {
-            throw ApiException.validation(Messages.KEY_SCHEMA_MISMATCH);
+            throw ApiException.validation(mismatch);
         }
         validateContent(attribute, value);
     }

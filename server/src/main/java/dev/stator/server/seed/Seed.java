@@ -3,6 +3,8 @@ package dev.stator.server.seed;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
+import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.files.ItemFolder;
 import dev.stator.model.error.ApiError;
@@ -94,10 +96,17 @@ public final class Seed {
             calls.call(timeToLive);
         } catch (ApiException e) {
             // A start that was interrupted may have come this far.
-            if (!e.error().message().contains("already enabled")) {
+            if (!isInForce(timeToLive, table)) {
                 throw new SeedException("time to live of " + table + ": " + e.error().message());
             }
         }
+    }
+
+    private boolean isInForce(ApiRequest timeToLive, String table) throws InterruptedException {
+        return timeToLive instanceof UpdateTimeToLiveRequest wanted
+                && calls.call(new DescribeTimeToLiveRequest(table))
+                        instanceof DescribeTimeToLiveRequest.Response told
+                && told.attributeName().equals(Optional.of(wanted.attributeName()));
     }
 
     private void create(TableDefinition table) throws InterruptedException, SeedException {

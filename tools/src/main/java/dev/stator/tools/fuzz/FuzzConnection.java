@@ -2,6 +2,7 @@ package dev.stator.tools.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.json.ErrorAnswer;
 import dev.stator.tools.client.Endpoint;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -40,6 +41,11 @@ final class FuzzConnection implements AutoCloseable {
     record Reply(int status, Map<String, String> headers, byte[] body) {
         String text() {
             return new String(body, UTF_8);
+        }
+
+        /** Returns empty for a success. */
+        String errorType() {
+            return ErrorAnswer.of(body).type();
         }
     }
 

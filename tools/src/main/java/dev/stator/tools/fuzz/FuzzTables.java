@@ -90,11 +90,12 @@ final class FuzzTables {
     private void createAndWait(String table) throws IOException, InterruptedException {
         String answer = "";
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            answer = api.call("DescribeTable", named(table)).text();
+            FuzzConnection.Reply response = api.call("DescribeTable", named(table));
+            answer = response.text();
             if (answer.contains("\"TableStatus\":\"ACTIVE\"")) {
                 return;
             }
-            if (answer.contains("ResourceNotFound")) {
+            if (response.errorType().equals("ResourceNotFoundException")) {
                 create(table);
             }
             Thread.sleep(PAUSE_MILLIS);
@@ -192,7 +193,9 @@ final class FuzzTables {
         String first = created.poll();
         if (first == null || first.equals(names.control()) || first.equals(names.items())) {
             create(names.control());
-        } else if (api.call("DeleteTable", named(first)).text().contains("ResourceInUse")) {
+        } else if (api.call("DeleteTable", named(first))
+                .errorType()
+                .equals("ResourceInUseException")) {
             created.add(first);
         }
     }
@@ -203,11 +206,11 @@ final class FuzzTables {
         created.add(names.items());
         for (String table : created) {
             for (int i = 0; i < ATTEMPTS_MAX; i++) {
-                String answer = api.call("DeleteTable", named(table)).text();
-                if (answer.contains("ResourceNotFound")) {
+                String error = api.call("DeleteTable", named(table)).errorType();
+                if (error.equals("ResourceNotFoundException")) {
                     break;
                 }
-                if (answer.contains("protected")) { // A mutated request has asked for that.
+                if (error.equals("ValidationException")) { // A mutated request has protected it.
                     api.call(
                             "UpdateTable",
                             "{\"TableName\":\"%s\",\"DeletionProtectionEnabled\":false}"

@@ -39,13 +39,7 @@ public final class StartKeys {
                 ofTable.put(name, value);
             }
         }
-        try {
-            table.key().validateKey(ofTable.toItem());
-        } catch (ApiException refused) {
-            throw refused.error().message().equals(Messages.KEY_SCHEMA_MISMATCH)
-                    ? ApiException.validation(Messages.INVALID_STARTING_KEY)
-                    : refused;
-        }
+        table.key().validateKey(ofTable.toItem(), Messages.INVALID_STARTING_KEY);
     }
 
     /** Checks a start key that is a key of the table and nothing else; the error says no more. */
