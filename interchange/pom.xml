@@ -12,9 +12,24 @@
   <description>The files in which items come and go: JSON, JSON Lines, CSV, Ion, the service's exports.</description>
 
   <dependencies>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-model</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>com.amazon.ion</groupId><artifactId>ion-java</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -7,13 +7,13 @@ const ANSWER_MILLIS_MAX = 35_000;
 /** Shorter, so that a server which hangs does not look healthy for long. */
 const OPERATOR_MILLIS_MAX = 15_000;
 /** The server's own words are DynamoDB's, and meant for those who write a signer. */
-const PLAIN_WORDS = [
-  ['The security token included in the request is invalid', 'The access key ID or the session token is wrong.'],
+const PLAIN_WORDS = new Map([
+  ['UnrecognizedClientException', 'The access key ID or the session token is wrong.'],
   [
-    'The request signature we calculated does not match',
-    'The secret access key is wrong, or a proxy changes the Host header.',
+    'InvalidSignatureException',
+    "The secret access key is wrong, a proxy changes the Host header, or this device's clock has jumped.",
   ],
-];
+]);
 const INVALID_KEY = ['UnrecognizedClientException', 'InvalidSignatureException', 'ExpiredTokenException'];
 const STORED_KEY = 'stator.key';
 /** @type {AccessKey} */
@@ -89,9 +89,8 @@ export async function post(path, headers, body, { signer = key ?? ANY_KEY, signa
   const response = await send(path, { method: 'POST', headers: all, body, signal });
   if (!response.ok) {
     const error = await response.json().catch(() => ({ message: `${response.status} ${response.statusText}` }));
-    const message = error.message ?? error.Message ?? '';
-    const plain = PLAIN_WORDS.find(([start]) => message.startsWith(start))?.[1];
-    throw new ApiError(error.__type?.split('#').pop() ?? 'HttpError', plain ?? message);
+    const type = error.__type?.split('#').pop() ?? 'HttpError';
+    throw new ApiError(type, PLAIN_WORDS.get(type) ?? error.message ?? error.Message ?? '');
   }
   return response;
 }
@@ -112,7 +111,7 @@ export const callStreams = (operation, request) => callTarget(`DynamoDBStreams_2
 
 /**
  * A browser opens six connections to a server. The signal frees the one that a call holds during an outage.
- * @type {<K extends keyof OperatorAnswers>(operation: K, request?: object, signal?: AbortSignal) => Promise<OperatorAnswers[K]>}
+ * @type {<K extends keyof OperatorCallAnswers>(operation: K, request?: object, signal?: AbortSignal) => Promise<OperatorCallAnswers[K]>}
  */
 export const callAsOperator = (operation, request = {}, signal = undefined) =>
   callTarget(

@@ -33,9 +33,10 @@ const FINDING_COLUMNS = [
   { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
 ];
 
+/** @type {Record<string, string>} */
 const LOSS_KINDS = { BACKUP: 'Lost backup', WINDOW: 'Lost moments', SHORT_BACKUP: 'Short backup' };
 
-/** @type {Column<Archive['Losses'][number]>[]} */
+/** @type {Column<Loss>[]} */
 const LOSS_COLUMNS = [
   { title: 'Kind', cell: ({ Kind }) => badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad') },
   { title: 'Account', cell: (each) => each.Account },
@@ -45,7 +46,7 @@ const LOSS_COLUMNS = [
 const NO_ARCHIVE = "The cluster has no archive: nothing can be backed up or restored. Set the key 'archive'.";
 
 /** @param {Archive} archive */
-export function archiveWarnings({ State, LostBackups, LostWindows }) {
+export function archiveWarnings({ State, LostBackups = 0, LostWindows = 0 }) {
   const lost = `Lost: ${counted(LostBackups, 'backup')}, and moments of ${counted(LostWindows, 'table')}.`;
   return [
     State === 'NONE' && notice(NO_ARCHIVE, 'warn'),
@@ -58,10 +59,10 @@ export default function ArchivePage() {
   return html`${heading('Archive', archive.value?.Location ?? 'Holds what backups and restores need.')}
   ${shown(archive, (answer) => {
     const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);
+    const rows = answer.Losses ?? [];
     const losses = [
       archiveWarnings(answer),
-      answer.Losses.length > 0 &&
-        card('Losses', listing({ columns: LOSS_COLUMNS, rows: answer.Losses, whenEmpty: '' })),
+      rows.length > 0 && card('Losses', listing({ columns: LOSS_COLUMNS, rows, whenEmpty: '' })),
     ];
     return answer.State === 'NONE'
       ? losses

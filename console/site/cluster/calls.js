@@ -8,7 +8,7 @@ const EARLY_MILLIS = 300;
 
 /**
  * Asks again and again while a page is open.
- * @template {keyof OperatorAnswers} K
+ * @template {keyof OperatorCallAnswers} K
  * @param {K} operation
  */
 export const useAnswer = (operation, request = {}, everyMillis = REFRESH_MILLIS) =>
@@ -18,12 +18,12 @@ export const useAnswer = (operation, request = {}, everyMillis = REFRESH_MILLIS)
  * Loads all pages of a listing of groups, and shows the first ones meanwhile.
  * @template {'ListGroups' | 'ListPartitions' | 'ListScrubs'} K
  * @param {K} operation
- * @returns {import('../ui/hooks.js').Loaded<OperatorAnswers[K][]>}
+ * @returns {import('../ui/hooks.js').Loaded<OperatorCallAnswers[K][]>}
  */
 export function usePages(operation) {
-  /** @param {AbortSignal} signal @param {(pages: OperatorAnswers[K][]) => void} partial */
+  /** @param {AbortSignal} signal @param {(pages: OperatorCallAnswers[K][]) => void} partial */
   const load = async (signal, partial) => {
-    /** @type {OperatorAnswers[K][]} */
+    /** @type {OperatorCallAnswers[K][]} */
     let pages = [];
     do {
       pages = [...pages, await callAsOperator(operation, { StartAfter: pages.at(-1)?.LastGroup }, signal)];
@@ -37,11 +37,11 @@ export function usePages(operation) {
 /** Without a quorum, lists the nodes as the asked one hears them. */
 export const useNodes = () => useLoad(listNodes, [], REFRESH_MILLIS);
 
-/** @param {AbortSignal} signal @param {(heard: OperatorAnswers['ListNodes']) => void} partial */
+/** @param {AbortSignal} signal @param {(heard: OperatorCallAnswers['ListNodes']) => void} partial */
 async function listNodes(signal, partial) {
   const asHeard = () => callAsOperator('ListNodes', { WithoutControlPlane: true }, signal);
   // The control plane is waited for 5 s. Where only one zone answers, the outcome is known before that.
-  const showEarly = (/** @type {OperatorAnswers['ListNodes']} */ heard) =>
+  const showEarly = (/** @type {OperatorCallAnswers['ListNodes']} */ heard) =>
     new Set(heard.Nodes.filter((node) => node.Answers).map((node) => node.Zone)).size === 1 &&
     isWaiting &&
     partial(heard);

@@ -29,7 +29,7 @@ function palette() {
   };
 }
 
-/** @param {uPlot} shown @param {HeatMap} map @param {number[][]} cells @param {number} peak */
+/** @param {uPlot} shown @param {Heat} map @param {number[][]} cells @param {number} peak */
 function paint(shown, { From, StepSeconds }, cells, peak) {
   const fill = palette();
   const idle = colour('raised');
@@ -45,7 +45,7 @@ function paint(shown, { From, StepSeconds }, cells, peak) {
   shown.ctx.restore();
 }
 
-/** @param {{map: HeatMap, access: Access}} props */
+/** @param {{map: Heat, access: Access}} props */
 export function HeatPlot({ map, access }) {
   const [pointed, setPointed] = useState('');
   const cells = map.Rows.map((row) =>

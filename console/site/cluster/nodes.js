@@ -5,11 +5,11 @@ import { html } from '../ui/html.js';
 import { badge, bar, card, facts, heading, notice, shown, status } from '../ui/parts.js';
 import { ownerName, useNodes, usePages } from './calls.js';
 
-/** @param {ClusterNode} node */
+/** @param {ListedNode} node */
 export const lackingReplicas = (node) =>
   Math.max(0, node.Replicas - (node.Answers ? (node.WholeReplicas ?? node.Replicas) : 0));
 
-/** @param {ClusterNode} node */
+/** @param {ListedNode} node */
 function nodeCard(node) {
   const { FreeBytes: free = 0, DiskBytes: size, LoadPercent: load } = node;
   /** @type {(part: number, text: string) => View} */
@@ -37,7 +37,7 @@ const GROUP_COLUMNS = [
   {
     title: 'Members',
     cell: (group) =>
-      group.Members.map(({ Node, State }) => [
+      group.Members.map(({ Node, State = 'UNKNOWN' }) => [
         badge(State === 'OK' ? Node : `${Node}: ${words(State)}`, State === 'OK' ? 'good' : 'warn'),
         ' ',
       ]),

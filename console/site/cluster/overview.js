@@ -9,7 +9,7 @@ import { REFRESH_MILLIS, useAnswer, useNodes } from './calls.js';
 import { lackingReplicas } from './nodes.js';
 import { gaps, SPANS, together, trafficPlots, useAvailability } from './traffic.js';
 
-/** @param {OperatorAnswers['ListNodes'] | undefined} nodes @param {Alarm[] | undefined} alarms */
+/** @param {OperatorCallAnswers['ListNodes'] | undefined} nodes @param {Alarm[] | undefined} alarms */
 function health(nodes, alarms) {
   if (!nodes || !alarms) {
     return figure('Health', '…');
@@ -27,7 +27,7 @@ function health(nodes, alarms) {
     : figure('Health', 'Healthy', 'All replicas whole', 'good');
 }
 
-/** @param {ClusterNode[]} nodes */
+/** @param {ListedNode[]} nodes */
 function nodesFigure(nodes) {
   const answering = nodes.filter((node) => node.Answers).length;
   const zones = new Set(nodes.map((node) => node.Zone)).size;

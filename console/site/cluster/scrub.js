@@ -36,7 +36,7 @@ const COLUMNS = [
   },
 ];
 
-/** @type {Column<OperatorAnswers['ListScrubs']['Nodes'][number]>[]} */
+/** @type {Column<OperatorCallAnswers['ListScrubs']['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
   { title: 'Node', cell: (node) => node.Node },
   { title: 'Checked', cell: (node) => (node.Answers ? time(node.Checked) : badge('No answer', 'warn')) },

@@ -2,6 +2,7 @@ package dev.stator.benchmarks.peers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
@@ -17,7 +18,6 @@ import dev.stator.tools.load.TableLoader;
 import dev.stator.tools.load.Tables;
 import dev.stator.tools.load.Tally;
 import dev.stator.tools.load.Workload;
-import dev.stator.tools.report.GroupPage;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -120,12 +120,14 @@ final class StatorCluster implements Database {
     private Map<String, Long> leadersByNode() throws IOException, InterruptedException {
         try (WaitingClient admin =
                 new WaitingClient(loop, endpoints.getFirst(), credentials, CALL_TIMEOUT_SECONDS)) {
-            return GroupPage.of(new AdminClient(admin).ask("ListGroups", "{}")).groups().stream()
-                    .filter(group ->
-                            group.table().equals("bench-items") && !group.leader().isEmpty())
-                    .collect(
-                            Collectors.groupingBy(
-                                    GroupPage.Group::leader, TreeMap::new, Collectors.counting()));
+            return new AdminClient(admin)
+                    .groups().stream()
+                            .filter(group ->
+                                    group.table().equals("bench-items")
+                                            && !group.leader().isEmpty())
+                            .collect(
+                                    Collectors.groupingBy(
+                                            Group::leader, TreeMap::new, Collectors.counting()));
         }
     }
 

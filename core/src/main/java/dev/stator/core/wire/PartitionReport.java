@@ -29,9 +29,4 @@ public record PartitionReport(
     public GroupId group() {
         return heat.group();
     }
-
-    /** Returns the same with another leader. */
-    public PartitionReport ledBy(String node) {
-        return new PartitionReport(owner, range, node, contents, heat, split);
-    }
 }

@@ -3,11 +3,10 @@ package dev.stator.core.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.admin.OperatorRequest;
+import dev.stator.core.operations.admin.OperatorResponse;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.GroupsResponse;
-import dev.stator.core.operations.api.NodesResponse;
-import dev.stator.core.operations.nodes.ListGroupsRequest;
-import dev.stator.core.operations.nodes.ListNodesRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -23,6 +22,10 @@ import dev.stator.core.wire.ReplicaReport;
 import dev.stator.core.wire.ReplicaReport.Content;
 import dev.stator.core.wire.ReplicaReport.Leading;
 import dev.stator.core.wire.ReplicaReport.MemberLag;
+import dev.stator.model.admin.ErrorReason;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.replication.Ballot;
@@ -140,6 +143,19 @@ class OperatorListingsTest {
                         List.of(new GroupReport(GROUP.value(), table, "a", members)), false));
     }
 
+    private <A> A answerTo(Operation operation, OperatorCall<A> call, Class<A> kind) {
+        return kind.cast(
+                ((OperatorResponse<?>) run(new OperatorRequest(operation, call))).answer());
+    }
+
+    private List<GroupCall.Group> groups() {
+        return answerTo(
+                        Operation.LIST_GROUPS,
+                        new GroupCall.ListGroups(Optional.empty()),
+                        GroupCall.Groups.class)
+                .groups();
+    }
+
     private Object run(ApiRequest request) {
         List<Object> ends = new ArrayList<>();
         router.start(
@@ -185,20 +201,24 @@ class OperatorListingsTest {
 
     /** The leader, then the state and the lag of each member. */
     private String group() {
-        GroupsResponse.Group group =
-                ((GroupsResponse) run(new ListGroupsRequest(0, 10))).groups().getFirst();
+        GroupCall.Group group = groups().getFirst();
         return group.leader()
                 + ":"
                 + group.members().stream()
-                        .map(member -> " " + member.state() + " " + member.missingEntries())
+                        .map(member ->
+                                " " + member.state().orElseThrow() + " " + member.missingEntries())
                         .collect(Collectors.joining(","));
     }
 
     private List<String> nodes(boolean withoutControlPlane) {
-        return ((NodesResponse) run(new ListNodesRequest(withoutControlPlane)))
-                .nodes().stream()
-                        .map(node -> node.name() + " " + node.state() + " leads " + node.leads())
-                        .toList();
+        return answerTo(
+                        Operation.LIST_NODES,
+                        new NodeCall.ListNodes(withoutControlPlane),
+                        NodeCall.Nodes.class)
+                .nodes()
+                .stream()
+                .map(node -> node.name() + " " + node.state() + " leads " + node.leads())
+                .toList();
     }
 
     @Test
@@ -216,7 +236,7 @@ class OperatorListingsTest {
     @Test
     void aGroupOfTheCanariesIsListedOnlyWhileItIsFlawed() {
         table = CanaryAccount.TABLE_IN_LISTS;
-        assertThat(((GroupsResponse) run(new ListGroupsRequest(0, 10))).groups()).isEmpty();
+        assertThat(groups()).isEmpty();
         says("c", follows(Content.INCOMPLETE, BALLOT));
         assertThat(group()).isEqualTo("a: OK 0, OK 0, INCOMPLETE 1");
     }
@@ -288,7 +308,10 @@ class OperatorListingsTest {
                 .containsExactly("a AWAY leads 0", "b ACTIVE leads 0", "c ACTIVE leads 4");
         hasQuorum = false;
         says("c");
-        assertThat(run(new ListNodesRequest(false))).isEqualTo(Failures.NO_CONTROL_PLANE);
+        Object error =
+                run(new OperatorRequest(Operation.LIST_NODES, new NodeCall.ListNodes(false)));
+        assertThat(error).isEqualTo(Failures.NO_CONTROL_PLANE);
+        assertThat(ErrorReasons.of((ApiError) error)).contains(ErrorReason.NO_QUORUM);
         assertThat(nodes(true))
                 .containsExactly("b ACTIVE leads 0", "a AWAY leads 0", "c AWAY leads 0");
     }

@@ -1,5 +1,6 @@
 package dev.stator.generator.processor;
 
+import dev.stator.generator.JsonApi;
 import dev.stator.generator.Protocol;
 import dev.stator.generator.Withers;
 import java.io.IOException;
@@ -22,6 +23,8 @@ public final class Generator extends AbstractProcessor {
                     Map.of(
                             Protocol.class,
                             Generator::protocol,
+                            JsonApi.class,
+                            Generator::jsonApi,
                             Withers.class,
                             type -> List.of(WitherEmitter.emit(type)));
 
@@ -53,6 +56,12 @@ public final class Generator extends AbstractProcessor {
         } catch (IOException e) {
             processingEnv.getMessager().printError("cannot write the generated code: " + e, type);
         }
+    }
+
+    private static List<SourceFile> jsonApi(TypeElement origin) {
+        JsonSchema schema =
+                JsonSchema.of(AnnotationValues.classes(origin, JsonApi.class, "value").getFirst());
+        return List.of(JsonEmitter.emit(origin, schema), TypeScriptEmitter.emit(origin, schema));
     }
 
     private static List<SourceFile> protocol(TypeElement root) {

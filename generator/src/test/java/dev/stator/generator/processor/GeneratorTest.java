@@ -131,6 +131,31 @@ class GeneratorTest {
                 .containsExactly("M must be a record without type parameters");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Set<String> a           | M.Call.a has a type without JSON: java.util.Set<java.lang.String>
+                    @Inline String a        | M.Call.a is @Inline, so it must be a record or a map
+                    long b, @Inline Told a  | M.Call has two members of one name
+                    Told a, Other.Told b    | Other.Told has the name of another record
+                    """)
+    void aMemberOfACallNeedsAFormInJson(String components, String error) {
+        String source =
+                """
+                package p;
+                import dev.stator.generator.*;
+                import java.util.*;
+                @JsonApi(M.class)
+                sealed interface M<A> { record Call(%s) implements M<Told> {} }
+                record Told(long b) {}
+                class Other { record Told() {} }
+                """
+                        .formatted(components);
+        assertThat(errors(source)).containsExactly(error);
+    }
+
     private List<String> errors(String declarations, String handWritten) {
         return errors(
                 """

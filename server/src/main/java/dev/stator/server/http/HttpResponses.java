@@ -3,6 +3,9 @@ package dev.stator.server.http;
 import static dev.stator.server.http.ResponseHead.ascii;
 
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.ErrorReasons;
+import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.json.ApiJson;
 import io.netty.buffer.ByteBuf;
@@ -77,10 +80,19 @@ final class HttpResponses {
                     response(HttpResponseStatus.SERVICE_UNAVAILABLE, exchange, text(NOT_READY)));
         }
         ErrorMapping mapping = ErrorMapping.of(error);
+        Operation operation = exchange.operation();
+        Optional<ErrorReason> reason =
+                operation != null && operation.isForOperators()
+                        ? ErrorReasons.of(error)
+                        : Optional.empty();
         ByteBuf body = roomFor(INITIAL_BYTES, allocator);
         try {
             json.writeError(
-                    error, mapping.type(), mapping.messageMember(), new ByteBufOutputStream(body));
+                    error,
+                    mapping.type(),
+                    mapping.messageMember(),
+                    reason,
+                    new ByteBufOutputStream(body));
             return pausing(mapping.status(), json(mapping.status(), exchange, body));
         } catch (RuntimeException bug) {
             body.release();

@@ -4,10 +4,12 @@ import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.interchange.json.JsonParsers;
+import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -121,13 +123,20 @@ public final class ApiJson {
      * Writes the body of an error.
      *
      * @param type with its namespace
+     * @param reason only the errors of operators' calls have one
      * @param messageMember message or Message; the member is left out if the message is empty
      */
-    public void writeError(ApiError error, String type, String messageMember, OutputStream target) {
+    public void writeError(
+            ApiError error,
+            String type,
+            String messageMember,
+            Optional<ErrorReason> reason,
+            OutputStream target) {
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), target)) {
             out.writeStartObject();
             out.writeStringProperty("__type", type);
             ErrorWriter.writeMembers(error, out);
+            reason.ifPresent(named -> out.writeStringProperty("Reason", named.name()));
             if (!error.message().isEmpty()) {
                 out.writeStringProperty(messageMember, error.message());
             }

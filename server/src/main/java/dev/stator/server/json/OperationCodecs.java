@@ -2,44 +2,32 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.UnbuiltRequest;
-import dev.stator.core.operations.api.AlarmsResponse;
+import dev.stator.core.operations.admin.OperatorResponse;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ArchiveResponse;
-import dev.stator.core.operations.api.AvailabilityResponse;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
-import dev.stator.core.operations.api.CapacityResponse;
 import dev.stator.core.operations.api.ContributorInsightsResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DeleteItemResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.ExecuteStatementResponse;
 import dev.stator.core.operations.api.ExecuteTransactionResponse;
 import dev.stator.core.operations.api.GetItemResponse;
 import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
-import dev.stator.core.operations.api.GroupsResponse;
-import dev.stator.core.operations.api.HeatResponse;
-import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.ListContributorInsightsResponse;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.ListTransfersResponse;
-import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.QueryResponse;
-import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.api.ScrubsResponse;
-import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;
 import dev.stator.core.operations.api.TransferResponse;
@@ -90,47 +78,15 @@ final class OperationCodecs {
         addTagsAndPolicies();
         addStreams();
         addInsights();
-        add(Operation.LIST_NODES, NodesCodec::readList, NodesResponse.class, NodesCodec::write);
-        add(
-                Operation.LIST_PARTITIONS,
-                GroupsCodec::readPartitions,
-                PartitionsResponse.class,
-                GroupsCodec::write);
-        add(Operation.DESCRIBE_HEAT, HeatCodec::read, HeatResponse.class, HeatCodec::write);
-        add(Operation.LIST_GROUPS, GroupsCodec::readList, GroupsResponse.class, GroupsCodec::write);
-        add(
-                Operation.DESCRIBE_AVAILABILITY,
-                WatchCodec::readAvailability,
-                AvailabilityResponse.class,
-                WatchCodec::write);
-        add(Operation.LIST_ALARMS, WatchCodec::readAlarms, AlarmsResponse.class, WatchCodec::write);
-        add(Operation.LIST_SCRUBS, ScrubsCodec::read, ScrubsResponse.class, ScrubsCodec::write);
-        add(
-                Operation.LIST_EVENTS,
-                GroupsCodec::readEvents,
-                EventsResponse.class,
-                GroupsCodec::write);
-        add(
-                Operation.DESCRIBE_ARCHIVE,
-                ArchiveCodec::read,
-                ArchiveResponse.class,
-                ArchiveCodec::write);
-        add(
-                Operation.CONFIGURE_THROTTLING,
-                ThrottlingCodec::read,
-                ThrottlingResponse.class,
-                ThrottlingCodec::write);
-        add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
-        add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
-        add(
-                Operation.REPLACE_NODE,
-                NodesCodec::readReplace,
-                NodesResponse.class,
-                NodesCodec::write);
         addWriter(UnbuiltResponse.class, UnbuiltCodec::write);
+        writers.put(
+                OperatorResponse.class,
+                (response, out) -> OperatorCodec.write((OperatorResponse<?>) response, out));
         for (Operation operation : Operation.values()) {
             if (UnbuiltRequest.isUnbuilt(operation)) {
                 readers.put(operation, in -> UnbuiltCodec.read(operation, in));
+            } else if (operation.isForOperators()) {
+                readers.put(operation, in -> OperatorCodec.read(operation, in));
             }
             Objects.requireNonNull(readers.get(operation), () -> operation + " has no codec");
         }
@@ -255,23 +211,6 @@ final class OperationCodecs {
                 RestoreCodec::read,
                 RestoreTableResponse.class,
                 RestoreCodec::write);
-        add(
-                Operation.RESTORE_ARCHIVED_TABLE,
-                RestoreCodec::readArchived,
-                RestoreTableResponse.class,
-                RestoreCodec::write);
-        add(
-                Operation.RESTORE_CLUSTER,
-                ClusterRestoreCodec::read,
-                RestoreClusterResponse.class,
-                ClusterRestoreCodec::write);
-        add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
-        add(
-                Operation.ACCEPT_LOSS,
-                ArchiveCodec::readAccept,
-                ArchiveResponse.class,
-                ArchiveCodec::write);
-        add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
     }
 
     private void addBackups() {
@@ -353,11 +292,6 @@ final class OperationCodecs {
     }
 
     private void addInsights() {
-        add(
-                Operation.DESCRIBE_CAPACITY,
-                CapacityListCodec::read,
-                CapacityResponse.class,
-                CapacityListCodec::write);
         add(
                 Operation.DESCRIBE_CONTRIBUTOR_INSIGHTS,
                 InsightsCodec::readDescribe,

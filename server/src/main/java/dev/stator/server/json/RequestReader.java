@@ -1,10 +1,13 @@
 package dev.stator.server.json;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.model.Bytes;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -332,6 +335,37 @@ final class RequestReader {
             case START_OBJECT -> throw typeError(UNEXPECTED_STRUCTURE);
             default -> throw typeError("only base-64-encoded strings are convertible to bytes");
         };
+    }
+
+    /** Reads the whole request, and counts its memory as for any other. */
+    Json requestAsTree() {
+        beginRequest();
+        List<Json.Member> members = new ArrayList<>();
+        for (String name = nextMember(); name != null; name = nextMember()) {
+            members.add(new Json.Member(name, tree()));
+        }
+        endRequest();
+        return new Json.Obj(members);
+    }
+
+    private Json tree() {
+        JsonToken token = parser.currentToken();
+        if (token == JsonToken.START_OBJECT) {
+            List<Json.Member> members = new ArrayList<>();
+            for (String key = nextKey(); key != null; key = nextKey()) {
+                members.add(new Json.Member(key, tree()));
+            }
+            return new Json.Obj(members);
+        } else if (token == JsonToken.START_ARRAY) {
+            List<Json> elements = new ArrayList<>();
+            while (nextElement()) {
+                elements.add(tree());
+            }
+            return new Json.Arr(elements);
+        }
+        return token == JsonToken.VALUE_STRING
+                ? new Json.Text(string())
+                : new Json.Raw(parser.getString());
     }
 
     /** Passes over the value, whatever it is. */

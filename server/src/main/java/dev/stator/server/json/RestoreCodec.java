@@ -8,7 +8,6 @@ import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.backups.BackupRequest;
-import dev.stator.core.operations.backups.RestoreArchivedTableRequest;
 import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiException;
@@ -20,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** RestoreTableToPointInTime, RestoreTableFromBackup, and RestoreArchivedTable of operators. */
+/** RestoreTableToPointInTime and RestoreTableFromBackup. */
 final class RestoreCodec {
 
     private static final StringMember TARGET = new StringMember("targetTableName", 3, 255, true);
@@ -64,36 +63,12 @@ final class RestoreCodec {
                 parts.overrides());
     }
 
-    static RestoreArchivedTableRequest readArchived(RequestReader in) {
-        String accountId = null;
-        String tableName = null;
-        String target = null;
-        Long atMillis = null;
-        in.beginRequest();
-        String member;
-        while ((member = in.nextMember()) != null) {
-            switch (member) {
-                case "AccountId" -> accountId = in.string();
-                case "TableName" -> tableName = in.string();
-                case "TargetTableName" -> target = in.string();
-                case "RestoreDateTime" -> atMillis = in.timeMillisRoundedDown();
-                default -> in.skip();
-            }
-        }
-        in.endRequest();
-        String name = TableNames.required(tableName);
+    /** Checks the names of an operator's restore as the service checks them. */
+    static void checkNames(String source, String target) {
         Violations violations = new Violations();
-        MemberConstraints.NAME_OF_TABLE.check(name, violations);
+        MemberConstraints.NAME_OF_TABLE.check(source, violations);
         checkTarget(target, violations);
-        if (atMillis == null) {
-            violations.addNull("restoreDateTime");
-        }
         violations.throwIfAny();
-        return new RestoreArchivedTableRequest(
-                Optional.ofNullable(accountId),
-                name,
-                Objects.requireNonNull(target),
-                Objects.requireNonNull(atMillis));
     }
 
     private static void checkTarget(@Nullable String target, Violations violations) {

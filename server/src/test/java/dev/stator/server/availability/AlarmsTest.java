@@ -7,11 +7,10 @@ import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.availability.Answer;
 import dev.stator.core.availability.Subject;
-import dev.stator.core.operations.api.AlarmsResponse;
+import dev.stator.core.operations.admin.AlarmListing;
 import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AlarmsTest {
@@ -106,11 +105,10 @@ class AlarmsTest {
         conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "c", ""));
         conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", ""));
         pass(40, 0);
-        var nodes =
-                Stream.of("a", "b")
-                        .map(name -> new AlarmsResponse.Node(name, Answer.ANSWERED, alarms.all()));
-        assertThat(new AlarmsResponse(nodes.toList()).raised())
-                .map(row -> row.alarm().name() + row.nodes())
+        AlarmListing listing = new AlarmListing();
+        List.of("a", "b").forEach(name -> listing.add(name, Answer.ANSWERED, alarms.all()));
+        assertThat(listing.toAnswer().alarms())
+                .map(row -> row.name() + row.nodes())
                 .containsExactly("NodeUnheard[a, b]", "NodeWasSilent[a]", "NodeWasSilent[b]");
     }
 }

@@ -358,7 +358,7 @@ class ResponsesTest {
 
     private static String error(ApiError error, String messageMember) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        JsonCalls.JSON.writeError(error, "ns#T", messageMember, out);
+        JsonCalls.JSON.writeError(error, "ns#T", messageMember, Optional.empty(), out);
         return out.toString(UTF_8).replace('"', '\'');
     }
 }

@@ -2,19 +2,19 @@ package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.backups.BackupRequest;
-import dev.stator.core.operations.backups.DescribeArchiveRequest;
 import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.Job;
 import dev.stator.core.wire.LossListing;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -212,7 +212,20 @@ final class Api {
     }
 
     ArchiveListing archive() {
-        return get(new DescribeArchiveRequest(false), ArchiveResponse.class).archive();
+        return archive(false);
+    }
+
+    ArchiveListing archive(boolean checksObjects) {
+        Inquiry inquiry =
+                new Inquiry(
+                        Operation.DESCRIBE_ARCHIVE,
+                        new AdminRequest.DescribeArchive(checksObjects));
+        return ((AdminResponse.Archive) get(inquiry, Inquiry.Told.class).response()).archive();
+    }
+
+    List<Job> jobs() {
+        Inquiry inquiry = new Inquiry(Operation.LIST_JOBS, new AdminRequest.ListJobs());
+        return ((AdminResponse.Jobs) get(inquiry, Inquiry.Told.class).response()).jobs();
     }
 
     /** Returns what makes health fail, raises the alarm, and is counted by the metrics. */

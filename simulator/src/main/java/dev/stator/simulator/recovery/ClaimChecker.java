@@ -1,8 +1,6 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.BackupResponse.Status;
-import dev.stator.core.operations.backups.DescribeArchiveRequest;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.LossListing;
@@ -47,10 +45,7 @@ final class ClaimChecker {
         api.until(
                 "a check of all objects",
                 () -> {
-                    Optional<Long> tenure =
-                            tenureOf(
-                                    api.get(new DescribeArchiveRequest(true), ArchiveResponse.class)
-                                            .archive());
+                    Optional<Long> tenure = tenureOf(api.archive(true));
                     ArchiveListing after =
                             api.await(
                                     "the check's end",

@@ -1,9 +1,9 @@
 package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.RestoreClusterResponse;
-import dev.stator.core.operations.backups.RestoreClusterRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.Page;
@@ -149,25 +149,28 @@ final class Disaster {
     private static Page page(Site site, Query query, List<String> begin) {
         Api.Answer answer = ask(site, query, begin);
         return (Page)
-                answer.as(RestoreClusterResponse.class)
+                planOf(answer)
                         .orElseThrow(() ->
                                 new BrokenPromise(
-                                        Rule.DURABILITY, "there is no plan: " + answer.error()))
-                        .answer();
+                                        Rule.DURABILITY, "there is no plan: " + answer.error()));
+    }
+
+    private static Optional<ClusterRestore.Answer> planOf(Api.Answer answer) {
+        return answer.as(Inquiry.Told.class)
+                .map(told -> ((AdminResponse.ClusterPlan) told.response()).answer());
     }
 
     private static Api.Answer ask(Site site, Query query, List<String> begin) {
         ApiRequest request =
-                new RestoreClusterRequest(new AdminRequest.RestoreCluster(query, 0, begin));
+                new Inquiry(
+                        Operation.RESTORE_CLUSTER,
+                        new AdminRequest.RestoreCluster(query, 0, begin));
         return site.api.await(
                 "a plan",
                 () ->
                         Optional.of(site.api.ask(request))
                                 .filter(answer ->
-                                        answer.as(RestoreClusterResponse.class)
-                                                .filter(told ->
-                                                        told.answer()
-                                                                instanceof ClusterRestore.Reading)
-                                                .isEmpty()));
+                                        !(planOf(answer).orElse(null)
+                                                instanceof ClusterRestore.Reading)));
     }
 }

@@ -1,11 +1,13 @@
 package dev.stator.simulator.recovery;
 
+import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.BackupResponse.Status;
-import dev.stator.core.operations.backups.AcceptLossRequest;
-import dev.stator.core.operations.backups.DescribeArchiveRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall.AcceptLoss;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.error.ApiError;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -217,7 +219,7 @@ final class Incidents {
     private void failingObject() {
         SimulatedPlace place = site.archive().place();
         place.answerWrongly(anyObject(place), WrongAnswer.SERVER_ERROR);
-        api.ask(new DescribeArchiveRequest(true));
+        api.ask(new OperatorRequest(Operation.DESCRIBE_ARCHIVE, new DescribeArchive(true)));
         api.pass(FAILING);
         claims.check();
         if (random.nextBoolean()) {
@@ -239,7 +241,10 @@ final class Incidents {
             api.until(
                     "the acceptance",
                     () ->
-                            !api.ask(new AcceptLossRequest(loss.id()))
+                            !api.ask(
+                                            new OperatorRequest(
+                                                    Operation.ACCEPT_LOSS,
+                                                    new AcceptLoss(loss.id())))
                                     .is(ApiError.ResourceInUse.class));
         }
         for (Saved backup : site.promises.backups) {
@@ -268,7 +273,9 @@ final class Incidents {
                     if (random.nextBoolean()) {
                         site.restart();
                     }
-                    api.ask(new DescribeArchiveRequest(true));
+                    api.ask(
+                            new OperatorRequest(
+                                    Operation.DESCRIBE_ARCHIVE, new DescribeArchive(true)));
                     site.writer.burst(10 * BURST);
                 });
         replaceTable(() -> {

@@ -1,17 +1,15 @@
 package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
-import dev.stator.core.operations.api.JobsResponse;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.TransferResponse;
 import dev.stator.core.operations.backups.BackupRequest;
-import dev.stator.core.operations.backups.CancelJobRequest;
 import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.backups.ExportTableToPointInTimeRequest;
 import dev.stator.core.operations.backups.ImportTableRequest;
-import dev.stator.core.operations.backups.ListJobsRequest;
-import dev.stator.core.operations.backups.RestoreArchivedTableRequest;
 import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
@@ -20,6 +18,8 @@ import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.Job;
 import dev.stator.model.Item;
+import dev.stator.model.admin.JobCall.CancelJob;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.engine.RareEvent;
@@ -85,8 +85,13 @@ final class Restores {
         long calledMillis = api.nowMillis();
         return fill(
                 moment,
-                new RestoreArchivedTableRequest(
-                        Optional.empty(), moment.table().name(), target, moment.millis()),
+                new OperatorRequest(
+                        Operation.RESTORE_ARCHIVED_TABLE,
+                        new RestoreArchivedTable(
+                                Optional.empty(),
+                                moment.table().name(),
+                                target,
+                                moment.millis() / 1_000.0)),
                 target,
                 items -> {
                     site.simulation.happened(RareEvent.TABLE_RESTORED);
@@ -237,16 +242,12 @@ final class Restores {
         if (site.random.nextInt(KILL_ONE_IN) == 0) {
             site.killNode();
         }
-        Supplier<Optional<Job>> listed =
-                () ->
-                        api.get(new ListJobsRequest(), JobsResponse.class).jobs().stream()
-                                .filter(isMeant)
-                                .findFirst();
+        Supplier<Optional<Job>> listed = () -> api.jobs().stream().filter(isMeant).findFirst();
         Job job =
                 api.poll(JOB_MAX, () -> listed.get().filter(Job::hasEnded))
                         .orElseGet(() -> api.await("a job", listed));
         if (!job.hasEnded()) {
-            api.ask(new CancelJobRequest(job.id()));
+            api.ask(new OperatorRequest(Operation.CANCEL_JOB, new CancelJob(job.id())));
         }
         return job;
     }

@@ -2,78 +2,103 @@ package dev.stator.tools.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.GroupCall.Group;
+import dev.stator.model.admin.GroupCall.Groups;
+import dev.stator.model.admin.GroupCall.ListGroups;
+import dev.stator.model.admin.GroupCall.ListPartitions;
+import dev.stator.model.admin.GroupCall.Partition;
+import dev.stator.model.admin.GroupCall.Partitions;
+import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.Nodes;
+import dev.stator.model.admin.OperatorCall;
+import dev.stator.model.admin.ScrubCall.ListScrubs;
+import dev.stator.model.admin.ScrubCall.Scrubs;
+import dev.stator.model.error.ApiException;
+import dev.stator.tools.admin.FailedCallException.NoQuorumException;
+import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
+import dev.stator.tools.client.MalformedAnswerException;
 import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
-import dev.stator.tools.report.NodePage;
 import dev.stator.tools.report.ScrubTable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
+import java.util.SequencedMap;
 
-/** Calls the operations of operators at one node. */
+/** Makes the calls of operators at one node. */
 public record AdminClient(WaitingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
-    private static final int SERVER_ERROR = 500;
 
-    /** The most groups that one request may want scrubbed. */
-    private static final int WANTED_MAX = 1_000;
+    /**
+     * @param json as the node has sent it, also with members that this version does not know
+     */
+    public record Answered<A>(A answer, String json) {}
 
-    /** The node has waited in vain for the control plane, which needs a quorum to answer. */
-    public static final class NoQuorumException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        NoQuorumException(String message) {
-            super(message);
-        }
-    }
-
-    /** The node has refused the call itself, as for a wrong key: to ask again does not help. */
-    public static final class RefusedCallException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        public RefusedCallException(String message) {
-            super(message);
-        }
-    }
-
-    /** Returns a text as JSON. */
-    public static String quoted(String text) {
-        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
-    }
-
-    /** Returns the body of a request for the page behind a group. */
-    public static String startAfter(String group) {
-        return "{\"StartAfter\":%s}".formatted(quoted(group));
-    }
-
-    /** Returns the answer as JSON. */
-    public String ask(String operation, String body) throws IOException, InterruptedException {
-        WaitingClient.Response response = client.call(OPERATIONS + operation, body.getBytes(UTF_8));
+    /**
+     * @throws FailedCallException if the node answers with an error
+     * @throws MalformedAnswerException if the answer lacks a required member
+     */
+    public <A> Answered<A> call(OperatorCall<A> call) throws IOException, InterruptedException {
+        String name = OperatorCallJson.name(call);
+        WaitingClient.Response response =
+                client.call(
+                        OPERATIONS + name,
+                        OperatorCallJson.writeCall(call).written().getBytes(UTF_8));
         if (!response.isSuccess()) {
-            String problem = response.errorType() + ": " + response.message();
-            if (response.status() < SERVER_ERROR && !response.isThrottled()) {
-                throw new RefusedCallException(problem);
-            }
-            throw response.message().startsWith("The control plane has no leader")
-                    ? new NoQuorumException(problem)
-                    : new IOException(problem);
+            throw FailedCallException.of(response);
         }
-        return response.text();
+        try {
+            return new Answered<>(
+                    OperatorCallJson.readAnswer(call, response.json()), response.text());
+        } catch (ApiException e) {
+            throw new MalformedAnswerException("no answer of " + name + ": " + e.error().message());
+        }
+    }
+
+    public <A> A ask(OperatorCall<A> call) throws IOException, InterruptedException {
+        return call(call).answer();
     }
 
     /**
      * Returns the nodes as the asked one hears them; empty where its version does not tell that.
      */
-    public Optional<String> nodesAsHeard() throws IOException, InterruptedException {
+    public Optional<Answered<Nodes>> nodesAsHeard() throws IOException, InterruptedException {
         try {
-            return Optional.of(ask("ListNodes", "{\"WithoutControlPlane\":true}"))
-                    .filter(answer -> NodePage.of(answer).heardBy().isPresent());
+            return Optional.of(call(new ListNodes(true)))
+                    .filter(heard -> heard.answer().heardBy().isPresent());
         } catch (NoQuorumException ofEarlierVersion) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the groups of all pages. */
+    public List<Group> groups() throws IOException, InterruptedException {
+        List<Group> all = new ArrayList<>();
+        Optional<String> after = Optional.empty();
+        do {
+            Groups page = ask(new ListGroups(after));
+            all.addAll(page.groups());
+            after = page.lastGroup();
+        } while (after.isPresent());
+        return all;
+    }
+
+    /** Returns the partitions of all pages. */
+    public List<Partition> partitions() throws IOException, InterruptedException {
+        List<Partition> all = new ArrayList<>();
+        Optional<String> after = Optional.empty();
+        do {
+            Partitions page = ask(new ListPartitions(after));
+            all.addAll(page.partitions());
+            after = page.lastGroup();
+        } while (after.isPresent());
+        return all;
     }
 
     /**
@@ -87,48 +112,18 @@ public record AdminClient(WaitingClient client) {
             throws IOException, InterruptedException {
         ScrubTable all = new ScrubTable();
         Iterator<Map.Entry<String, Long>> left = wanted.entrySet().iterator();
-        Optional<String> after = Optional.of("0");
-        while (after.isPresent()) {
-            StringJoiner passes = new StringJoiner(",", "{", "}");
-            for (int i = 0; i < WANTED_MAX && left.hasNext(); i++) {
+        Optional<String> after = Optional.empty();
+        do {
+            SequencedMap<String, Long> passes = new LinkedHashMap<>();
+            while (passes.size() < ListScrubs.PASSES_MAX && left.hasNext()) {
                 Map.Entry<String, Long> pass = left.next();
-                passes.add(quoted(pass.getKey()) + ":" + pass.getValue());
+                passes.put(pass.getKey(), pass.getValue());
             }
-            after =
-                    all.add(
-                            ask(
-                                    "ListScrubs",
-                                    "{\"StartAfter\":%s,\"PassesAfter\":%s,\"CheckFiles\":%s}"
-                                            .formatted(
-                                                    quoted(after.get()),
-                                                    passes,
-                                                    checksFiles && after.get().equals("0"))));
-        }
+            Scrubs page = ask(new ListScrubs(after, passes, checksFiles && after.isEmpty()));
+            all.add(page);
+            after = page.lastGroup();
+        } while (after.isPresent());
         return all;
-    }
-
-    private void addScrubs(Health health) throws IOException, InterruptedException {
-        try {
-            health.add(scrubs(Map.of(), false));
-        } catch (RefusedCallException e) {
-            // A server of an earlier version has no scrub.
-            if (!String.valueOf(e.getMessage()).contains("UnknownOperation")) {
-                throw e;
-            }
-        }
-    }
-
-    private void addArchive(Health health) throws IOException, InterruptedException {
-        try {
-            health.addArchive(ask("DescribeArchive", "{}"));
-        } catch (RefusedCallException e) {
-            // A cluster of an earlier version has no archive.
-            String refusal = String.valueOf(e.getMessage());
-            if (!refusal.contains("UnknownOperation")
-                    && !refusal.contains("not available before")) {
-                throw e;
-            }
-        }
     }
 
     public Health health() throws IOException, InterruptedException {
@@ -140,20 +135,22 @@ public record AdminClient(WaitingClient client) {
      */
     public Health health(boolean judgesArchive) throws IOException, InterruptedException {
         try {
-            Health health = Health.of(NodePage.of(ask("ListNodes", "{}")));
-            Optional<String> after = Optional.of("0");
-            while (after.isPresent()) {
-                GroupPage page = GroupPage.of(ask("ListGroups", startAfter(after.get())));
-                health.add(page);
-                after = page.last();
-            }
-            addScrubs(health);
-            if (judgesArchive) {
-                addArchive(health);
+            Health health = Health.of(ask(new ListNodes(false)));
+            groups().forEach(health::add);
+            try {
+                health.add(scrubs(Map.of(), false));
+                if (judgesArchive) {
+                    health.addArchive(ask(new DescribeArchive(false)));
+                }
+            } catch (UnsupportedCallException e) {
+                // A cluster of an earlier version has neither a scrub nor an archive.
             }
             return health;
         } catch (NoQuorumException e) {
-            return Health.withoutQuorum(NodePage.of(nodesAsHeard().orElse("{}")));
+            return Health.withoutQuorum(
+                    nodesAsHeard()
+                            .map(Answered::answer)
+                            .orElse(new Nodes(List.of(), Optional.empty())));
         }
     }
 }

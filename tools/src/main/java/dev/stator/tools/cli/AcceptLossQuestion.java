@@ -1,6 +1,11 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.ArchiveCall.AcceptLoss;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.AdminClient.Answered;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.report.LossTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,16 +42,6 @@ final class AcceptLossQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "DescribeArchive";
-    }
-
-    @Override
-    String body() {
-        return "{}";
-    }
-
-    @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
         List<String> names = Objects.requireNonNullElse(named.getValue(), List.of());
         boolean takesAll = all.getValue();
@@ -54,38 +49,39 @@ final class AcceptLossQuestion extends Question {
             throw new CommandLine.ParameterException(
                     spec().commandLine(), "give either --all or single losses");
         }
-        String answer = client.ask(operation(), body());
+        Answered<Archive> told = client.call(new DescribeArchive(false));
         // An answer lists only the first losses, and each acceptance brings a new one.
-        long count = takesAll ? LossTable.of(answer).count() : names.size();
+        long count = takesAll ? LossTable.of(told.answer()).count() : names.size();
         for (int i = 0; i < count; i++) {
-            SequencedMap<String, String> listed = LossTable.of(answer).acceptable();
+            SequencedMap<String, String> listed = LossTable.of(told.answer()).acceptable();
             if (takesAll && listed.isEmpty()) {
                 break;
             }
             String id = takesAll ? listed.firstEntry().getKey() : idOf(names.get(i));
-            answer = accept(client, id);
+            told = accept(client, id);
             if (!asJson) {
                 out.println("given up: " + listed.getOrDefault(id, id));
             }
         }
-        out.println(asJson ? answer : forPeople(answer));
-        return names.isEmpty() && LossTable.of(answer).count() > 0
+        print(told, asJson, AcceptLossQuestion::forPeople);
+        return names.isEmpty() && LossTable.of(told.answer()).count() > 0
                 ? ToolsCommand.FAILED
                 : ToolsCommand.OK;
     }
 
     /** The archive may take longer to store an acceptance than a call may last. */
-    private String accept(AdminClient client, String id) throws IOException, InterruptedException {
+    private static Answered<Archive> accept(AdminClient client, String id)
+            throws IOException, InterruptedException {
         try {
-            return client.ask("AcceptLoss", "{\"Id\":" + AdminClient.quoted(id) + "}");
-        } catch (AdminClient.RefusedCallException e) {
+            return client.call(new AcceptLoss(id));
+        } catch (RefusedCallException e) {
             long sinceNanos = System.nanoTime();
-            while (String.valueOf(e.getMessage()).contains("ResourceInUse")
+            while (e.is("ResourceInUseException")
                     && System.nanoTime() - sinceNanos < STALLED_NANOS) {
                 Thread.sleep(WAIT_STEP_MILLIS);
-                String answer = client.ask(operation(), body());
-                if (LossTable.of(answer).isWithout(id)) {
-                    return answer;
+                Answered<Archive> told = client.call(new DescribeArchive(false));
+                if (LossTable.of(told.answer()).isWithout(id)) {
+                    return told;
                 }
             }
             throw e;
@@ -96,9 +92,8 @@ final class AcceptLossQuestion extends Question {
         return name.replaceFirst("^arn:[^/]*:([^:/]*):table/", "$1/");
     }
 
-    @Override
-    String forPeople(String answer) {
-        List<String> lines = new ArrayList<>(LossTable.of(answer).lostLines());
+    private static String forPeople(Archive archive) {
+        List<String> lines = new ArrayList<>(LossTable.of(archive).lostLines());
         lines.add(
                 lines.isEmpty()
                         ? "no loss is left to accept"

@@ -1,6 +1,9 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.WatchCall.Alarms;
+import dev.stator.model.admin.WatchCall.ListAlarms;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.AdminClient.Answered;
 import dev.stator.tools.report.AlarmLines;
 import java.io.IOException;
 
@@ -14,20 +17,10 @@ final class AlarmsQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "ListAlarms";
-    }
-
-    @Override
-    String body() {
-        return "{}";
-    }
-
-    @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-        String answer = client.ask(operation(), body());
-        AlarmLines alarms = AlarmLines.of(answer);
-        out.println(asJson ? answer : alarms.forPeople());
+        Answered<Alarms> told = client.call(new ListAlarms());
+        AlarmLines alarms = new AlarmLines(told.answer());
+        out.println(asJson ? told.json() : alarms.forPeople());
         return alarms.isCalm() ? ToolsCommand.OK : ToolsCommand.FAILED;
     }
 }

@@ -1,5 +1,10 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.JobCall.CancelJob;
+import dev.stator.model.admin.JobCall.ListJobs;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.ArchiveTable;
@@ -23,18 +28,8 @@ final class ArchiveQuestions {
         }
 
         @Override
-        String operation() {
-            return "DescribeArchive";
-        }
-
-        @Override
-        String body() {
-            return "{}";
-        }
-
-        @Override
-        String forPeople(String answer) {
-            return ArchiveTable.of(answer);
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            return print(client.call(new DescribeArchive(false)), asJson, ArchiveTable::of);
         }
     }
 
@@ -55,19 +50,11 @@ final class ArchiveQuestions {
         }
 
         @Override
-        String operation() {
-            return cancel.getValue() == null ? "ListJobs" : "CancelJob";
-        }
-
-        @Override
-        String body() {
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             Long job = cancel.getValue();
-            return job == null ? "{}" : "{\"Job\":" + job + "}";
-        }
-
-        @Override
-        String forPeople(String answer) {
-            return JobTable.of(answer).forPeople();
+            JobCall<JobCall.Jobs> call = job == null ? new ListJobs() : new CancelJob(job);
+            return print(
+                    client.call(call), asJson, listed -> new JobTable(listed.jobs()).forPeople());
         }
     }
 
@@ -117,22 +104,13 @@ final class ArchiveQuestions {
                     .addOption(wait);
         }
 
-        @Override
-        String operation() {
-            return "RestoreArchivedTable";
-        }
-
-        @Override
-        String body() {
+        private RestoreArchivedTable request() {
             try {
-                return "{%s\"TableName\":%s,\"TargetTableName\":%s,\"RestoreDateTime\":%s}"
-                        .formatted(
-                                account()
-                                        .map(id -> "\"AccountId\":" + AdminClient.quoted(id) + ",")
-                                        .orElse(""),
-                                AdminClient.quoted(table.getValue()),
-                                AdminClient.quoted(target.getValue()),
-                                RestoreTime.seconds(time.getValue()));
+                return new RestoreArchivedTable(
+                        account(),
+                        table.getValue(),
+                        target.getValue(),
+                        RestoreTime.seconds(time.<String>getValue()));
             } catch (IllegalArgumentException e) {
                 throw new CommandLine.ParameterException(spec().commandLine(), e.getMessage(), e);
             }
@@ -144,7 +122,7 @@ final class ArchiveQuestions {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            String answer = client.ask(operation(), body());
+            String answer = client.call(request()).json();
             JobTable job = job(client);
             while (wait.<Boolean>getValue() && !job.haveEnded()) {
                 Thread.sleep(WAIT_STEP_MILLIS);
@@ -161,7 +139,7 @@ final class ArchiveQuestions {
             long sinceNanos = System.nanoTime();
             while (true) {
                 try {
-                    return JobTable.of(client.ask("ListJobs", "{}"))
+                    return new JobTable(client.ask(new ListJobs()).jobs())
                             .restoring(target.getValue(), account());
                 } catch (IOException e) {
                     if (System.nanoTime() - sinceNanos >= STALLED_NANOS) {

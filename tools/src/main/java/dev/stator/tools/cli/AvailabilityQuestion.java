@@ -1,17 +1,19 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.report.AvailabilityTable;
+import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Locale;
 import java.util.Map;
-import java.util.StringJoiner;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.TypeConversionException;
@@ -137,41 +139,28 @@ final class AvailabilityQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "DescribeAvailability";
+    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+        String subjects = SUBJECTS.getOrDefault(measure.<String>getValue(), "");
+        return print(client.call(request()), asJson, told -> AvailabilityTable.of(told, subjects));
     }
 
-    @Override
-    String body() {
-        StringJoiner members = new StringJoiner(",", "{", "}");
+    private DescribeAvailability request() {
         long from = since.<Long>getValue();
-        long to = Instant.now().getEpochSecond();
-        members.add("\"From\":" + from);
-        if (until.getValue() instanceof Long given) {
-            to = given;
-            members.add("\"To\":" + to);
+        Optional<Long> to = Optional.ofNullable(until.getValue());
+        long seconds = to.orElse(Instant.now().getEpochSecond()) - from;
+        Optional<Integer> stepSeconds =
+                Optional.<Long>ofNullable(step.getValue()).map(Math::toIntExact);
+        if (stepSeconds.isEmpty() && seconds <= DAY_SECONDS + PERIOD_SECONDS) {
+            stepSeconds = Optional.of(PERIOD_SECONDS);
         }
-        if (step.getValue() instanceof Long seconds) {
-            members.add("\"StepSeconds\":" + seconds);
-        } else if (to - from <= DAY_SECONDS + PERIOD_SECONDS) {
-            members.add("\"StepSeconds\":" + PERIOD_SECONDS);
-        }
-        members.add("\"Subjects\":" + top.<Integer>getValue());
-        addText(members, "Measure", measure.<String>getValue().toUpperCase(Locale.ROOT));
-        addText(members, "Name", name.getValue());
-        addText(members, "Account", account.getValue());
-        addText(members, "Node", node.getValue());
-        return members.toString();
-    }
-
-    private static void addText(StringJoiner members, String member, @Nullable String text) {
-        if (text != null) {
-            members.add(AdminClient.quoted(member) + ":" + AdminClient.quoted(text));
-        }
-    }
-
-    @Override
-    String forPeople(String answer) {
-        return AvailabilityTable.of(answer, SUBJECTS.getOrDefault(measure.<String>getValue(), ""));
+        return new DescribeAvailability(
+                Optional.of(from),
+                to,
+                stepSeconds,
+                measure.<String>getValue().toUpperCase(Locale.ROOT),
+                Objects.requireNonNullElse(account.getValue(), ""),
+                Objects.requireNonNullElse(name.getValue(), ""),
+                Objects.requireNonNullElse(node.getValue(), ""),
+                top.<Integer>getValue());
     }
 }

@@ -1,19 +1,26 @@
 package dev.stator.tools.cli;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.JobCall.EntryState;
+import dev.stator.model.admin.JobCall.ListJobs;
+import dev.stator.model.admin.JobCall.PlanEntry;
+import dev.stator.model.admin.JobCall.PlanPage;
+import dev.stator.model.admin.JobCall.PlanProgress;
+import dev.stator.model.admin.JobCall.PlanSummary;
+import dev.stator.model.admin.JobCall.RestoreCluster;
+import dev.stator.model.admin.JobCall.RestoreSource;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.report.ClusterPlan;
-import dev.stator.tools.report.ClusterPlan.Entry;
-import dev.stator.tools.report.ClusterPlan.State;
 import dev.stator.tools.report.JobTable;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,8 +45,8 @@ final class ClusterRestoreRun {
     private final AdminClient client;
     private final Consumer<String> say;
 
-    /** The members of every request. */
-    private final SequencedMap<String, Json> query;
+    private final long run = new SecureRandom().nextLong();
+    private RestoreSource source;
 
     private final Set<String> begun = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
@@ -48,36 +55,39 @@ final class ClusterRestoreRun {
     /**
      * @param say takes the lines of progress
      */
-    ClusterRestoreRun(AdminClient client, SequencedMap<String, Json> query, Consumer<String> say) {
+    ClusterRestoreRun(AdminClient client, RestoreSource source, Consumer<String> say) {
         this.client = client;
-        this.query = new LinkedHashMap<>(query);
+        this.source = source;
         this.say = say;
-        this.query.put("Run", new Json.Raw(Long.toString(new SecureRandom().nextLong())));
     }
 
     /** Waits for the plan. All later requests are about its moment. */
     ClusterPlan plan() throws IOException, InterruptedException {
         ClusterPlan plan = fetch(List.of(), 0);
-        query.put("From", new Json.Text(plan.text("From")));
-        query.put("Cluster", new Json.Text(plan.text("Cluster")));
-        query.put("Epoch", new Json.Text(plan.text("Epoch")));
-        query.put("RestoreDateTime", new Json.Raw(RestoreTime.seconds(plan.text("RestoreTime"))));
-        query.put("CheckObjects", new Json.Raw("false"));
+        PlanSummary chosen = plan.summary();
+        source =
+                new RestoreSource(
+                        chosen.from(),
+                        Optional.of(chosen.cluster()),
+                        Optional.of(chosen.epoch()),
+                        Optional.of(RestoreTime.seconds(chosen.restoreTime())),
+                        source.tables(),
+                        false);
         return plan;
     }
 
     /** Restores what the plan can, and returns it as it is at the end. */
     ClusterPlan restore(ClusterPlan first) throws IOException, InterruptedException {
         Set<String> wanted = new HashSet<>();
-        for (Entry entry : first.entries()) {
-            if (entry.isRestorable() && entry.state() != State.DONE) {
+        for (PlanEntry entry : first.entries()) {
+            if (entry.isRestorable() && entry.state() != EntryState.DONE) {
                 wanted.add(entry.key());
             }
         }
         ClusterPlan plan = first;
         while (true) {
-            List<Entry> open = new ArrayList<>();
-            for (Entry entry : plan.entries()) {
+            List<PlanEntry> open = new ArrayList<>();
+            for (PlanEntry entry : plan.entries()) {
                 if (wanted.contains(entry.key()) && !hasEnded(entry)) {
                     open.add(entry);
                 }
@@ -96,7 +106,7 @@ final class ClusterRestoreRun {
     }
 
     /** What had failed before this run gets another attempt. */
-    private boolean hasEnded(Entry entry) {
+    private boolean hasEnded(PlanEntry entry) {
         boolean hasEnded =
                 switch (entry.state()) {
                     case READY, RUNNING -> false;
@@ -104,24 +114,24 @@ final class ClusterRestoreRun {
                     case LEFT_OUT, LOST, TAKEN, DONE -> true;
                 };
         if (hasEnded && ended.add(entry.key())) {
-            say.accept(entry.forPeople());
+            say.accept(ClusterPlan.line(entry));
         }
         return ended.contains(entry.key());
     }
 
-    private static List<String> next(List<Entry> open) {
-        long running = open.stream().filter(entry -> entry.state() == State.RUNNING).count();
+    private static List<String> next(List<PlanEntry> open) {
+        long running = open.stream().filter(entry -> entry.state() == EntryState.RUNNING).count();
         return open.stream()
-                .filter(entry -> entry.state() != State.RUNNING)
+                .filter(entry -> entry.state() != EntryState.RUNNING)
                 .limit(Math.max(0, RUNNING_MAX - running))
-                .map(Entry::key)
+                .map(PlanEntry::key)
                 .toList();
     }
 
     private void showProgress(int wanted) throws IOException, InterruptedException {
         if (isProgressDue()) {
             say.accept("progress  %d of %d have ended".formatted(ended.size(), wanted));
-            JobTable.of(ask("ListJobs", "{}", STALLED_NANOS))
+            new JobTable(ask(new ListJobs(), STALLED_NANOS).jobs())
                     .unfinished()
                     .forEach(job -> say.accept("          " + ClusterPlan.plain(job)));
         }
@@ -139,8 +149,8 @@ final class ClusterRestoreRun {
             throws IOException, InterruptedException {
         ClusterPlan plan = new ClusterPlan(page(0, begin, patienceNanos));
         for (OptionalInt next = plan.next(); next.isPresent(); next = plan.next()) {
-            Json page = page(next.getAsInt(), List.of(), STALLED_NANOS);
-            if (page.member("Entries").list().isEmpty()) {
+            PlanPage page = page(next.getAsInt(), List.of(), STALLED_NANOS);
+            if (page.entries().isEmpty()) {
                 throw new IOException(
                         "the plan has changed while it was read; run the command again");
             }
@@ -149,43 +159,33 @@ final class ClusterRestoreRun {
         return plan;
     }
 
-    private Json page(int first, List<String> begin, long patienceNanos)
+    private PlanPage page(int first, List<String> begin, long patienceNanos)
             throws IOException, InterruptedException {
-        List<Json.Member> members = new ArrayList<>();
-        query.forEach((name, value) -> members.add(new Json.Member(name, value)));
-        members.add(new Json.Member("First", new Json.Raw(Integer.toString(first))));
-        members.add(new Json.Member("Begin", texts(begin)));
-        StringBuilder body = new StringBuilder();
-        new Json.Obj(members).write(body);
-        Json page = Json.parse(ask("RestoreCluster", body.toString(), patienceNanos));
-        while (page.member("Reading") instanceof Json.Text(String progress)) {
+        RestoreCluster call = new RestoreCluster(run, source, first, begin);
+        PlanProgress progress = ask(call, patienceNanos);
+        while (progress.reading().isPresent()) {
             if (isProgressDue()) {
-                say.accept("progress  " + ClusterPlan.plain(progress));
+                say.accept("progress  " + ClusterPlan.plain(progress.reading().get()));
             }
             Thread.sleep(POLL_MILLIS);
-            page = Json.parse(ask("RestoreCluster", body.toString(), STALLED_NANOS));
+            progress = ask(call, STALLED_NANOS);
         }
-        return page;
+        return progress.page().orElseThrow(() -> new IOException("the answer has no plan"));
     }
 
-    static Json texts(List<String> texts) {
-        return new Json.Arr(texts.stream().<Json>map(Json.Text::new).toList());
-    }
-
-    private String ask(String operation, String body, long patienceNanos)
+    private <A> A ask(JobCall<A> call, long patienceNanos)
             throws IOException, InterruptedException {
         long sinceNanos = System.nanoTime();
         while (true) {
             try {
-                return client.ask(operation, body);
-            } catch (AdminClient.RefusedCallException e) {
-                throw new IOException(
-                        ClusterPlan.plain(
-                                String.valueOf(e.getMessage())
-                                        .replaceFirst("^ValidationException: ", "")),
-                        e);
+                return client.ask(call);
+            } catch (RefusedCallException e) {
+                String problem =
+                        e.is("ValidationException") ? e.detail() : String.valueOf(e.getMessage());
+                throw new IOException(ClusterPlan.plain(problem), e);
             } catch (IOException e) {
-                boolean isThrottled = String.valueOf(e.getMessage()).startsWith("Throttling");
+                boolean isThrottled =
+                        e instanceof FailedCallException failed && failed.is("ThrottlingException");
                 if (System.nanoTime() - sinceNanos
                         >= (isThrottled ? THROTTLED_NANOS : patienceNanos)) {
                     throw e;

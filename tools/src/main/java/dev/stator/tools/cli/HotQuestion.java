@@ -1,10 +1,12 @@
 package dev.stator.tools.cli;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall.DescribeCapacity;
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.HotTable;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stator admin hot}. */
@@ -49,37 +51,16 @@ final class HotQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "DescribeCapacity";
-    }
-
-    @Override
-    String body() {
-        List<Json.Member> members = new ArrayList<>();
-        add(members, "Account", account);
-        add(members, "Table", table);
-        add(members, "Seconds", seconds);
-        add(members, "Limit", limit);
-        add(members, "Keys", keys);
-        StringBuilder body = new StringBuilder();
-        new Json.Obj(members).write(body);
-        return body.toString();
-    }
-
-    private static void add(List<Json.Member> members, String name, OptionSpec option) {
-        Object value = option.getValue();
-        if (value != null) {
-            members.add(
-                    new Json.Member(
-                            name,
-                            value instanceof String text
-                                    ? new Json.Text(text)
-                                    : new Json.Raw(value.toString())));
-        }
-    }
-
-    @Override
-    String forPeople(String answer) {
-        return HotTable.of(answer);
+    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+        return print(
+                client.call(
+                        new DescribeCapacity(
+                                Optional.ofNullable(account.getValue()),
+                                Optional.ofNullable(table.getValue()),
+                                Optional.ofNullable(seconds.getValue()),
+                                Optional.ofNullable(limit.getValue()),
+                                Optional.ofNullable(keys.getValue()))),
+                asJson,
+                HotTable::of);
     }
 }

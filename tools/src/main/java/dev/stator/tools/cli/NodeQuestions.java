@@ -1,9 +1,18 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.ListEvents;
+import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.RemoveNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException.NoQuorumException;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.EventLines;
 import dev.stator.tools.report.Health;
+import dev.stator.tools.report.NodeTable;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -14,24 +23,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class NodeQuestions {
     private NodeQuestions() {}
 
-    /** One that begins with the list of nodes. */
-    abstract static class NodesQuestion extends Question {
-        NodesQuestion(Terminal terminal, String name, String header) {
-            super(terminal, name, header);
-        }
-
-        @Override
-        String operation() {
-            return "ListNodes";
-        }
-
-        @Override
-        String body() {
-            return "{}";
-        }
-    }
-
-    static final class Nodes extends NodesQuestion {
+    static final class Nodes extends Question {
         Nodes(Terminal terminal) {
             super(
                     terminal,
@@ -42,16 +34,15 @@ final class NodeQuestions {
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             try {
-                return super.run(client, asJson);
-            } catch (AdminClient.NoQuorumException e) {
-                client.nodesAsHeard()
-                        .ifPresent(heard -> out.println(asJson ? heard : forPeople(heard)));
+                return print(client.call(new ListNodes(false)), asJson, NodeTable::of);
+            } catch (NoQuorumException e) {
+                client.nodesAsHeard().ifPresent(heard -> print(heard, asJson, NodeTable::of));
                 throw e;
             }
         }
     }
 
-    static final class HealthCheck extends NodesQuestion {
+    static final class HealthCheck extends Question {
         private final OptionSpec wait =
                 OptionSpec.builder("--wait")
                         .type(int.class)
@@ -95,7 +86,7 @@ final class NodeQuestions {
                     if (health.isHealthy() || System.nanoTime() - deadlineNanos >= 0) {
                         return health;
                     }
-                } catch (AdminClient.RefusedCallException e) {
+                } catch (RefusedCallException e) {
                     throw e;
                 } catch (IOException e) {
                     if (System.nanoTime() - deadlineNanos >= 0) {
@@ -116,18 +107,8 @@ final class NodeQuestions {
         }
 
         @Override
-        String operation() {
-            return "ListEvents";
-        }
-
-        @Override
-        String body() {
-            return "{}";
-        }
-
-        @Override
-        String forPeople(String answer) {
-            return EventLines.of(answer);
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            return print(client.call(new ListEvents()), asJson, EventLines::of);
         }
     }
 
@@ -147,14 +128,11 @@ final class NodeQuestions {
             spec().addPositional(node);
         }
 
-        @Override
-        String body() {
-            return "{\"NodeName\":%s}".formatted(nodeName());
-        }
+        abstract NodeCall<NodeCall.Nodes> about(String nodeName);
 
-        /** The name as JSON. */
-        final String nodeName() {
-            return AdminClient.quoted(node.getValue());
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            return print(client.call(about(node.getValue())), asJson, NodeTable::of);
         }
     }
 
@@ -164,8 +142,8 @@ final class NodeQuestions {
         }
 
         @Override
-        String operation() {
-            return "RemoveNode";
+        RemoveNode about(String nodeName) {
+            return new RemoveNode(nodeName);
         }
     }
 
@@ -175,8 +153,8 @@ final class NodeQuestions {
         }
 
         @Override
-        String operation() {
-            return "ReplaceNode";
+        ReplaceNode about(String nodeName) {
+            return new ReplaceNode(nodeName);
         }
     }
 
@@ -194,13 +172,8 @@ final class NodeQuestions {
         }
 
         @Override
-        String operation() {
-            return "DrainNode";
-        }
-
-        @Override
-        String body() {
-            return "{\"NodeName\":%s,\"Drain\":%s}".formatted(nodeName(), drains);
+        DrainNode about(String nodeName) {
+            return new DrainNode(nodeName, drains);
         }
     }
 }

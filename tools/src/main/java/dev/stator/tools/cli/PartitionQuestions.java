@@ -1,10 +1,13 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.GroupCall.ListGroups;
+import dev.stator.model.admin.GroupCall.Partition;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.GroupTable;
 import dev.stator.tools.report.PartitionTable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -32,48 +35,15 @@ final class PartitionQuestions {
         }
 
         @Override
-        String operation() {
-            return "ListGroups";
-        }
-
-        @Override
-        String body() {
-            return AdminClient.startAfter(after.getValue());
-        }
-
-        @Override
-        String forPeople(String answer) {
-            return GroupTable.of(answer);
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            return print(
+                    client.call(new ListGroups(Optional.of(after.getValue()))),
+                    asJson,
+                    GroupTable::of);
         }
     }
 
-    /** One that reads all pages of partitions. */
-    abstract static class PartitionQuestion extends Question {
-        PartitionQuestion(Terminal terminal, String name, String header) {
-            super(terminal, name, header);
-        }
-
-        @Override
-        String operation() {
-            return "ListPartitions";
-        }
-
-        @Override
-        String body() {
-            return "{}";
-        }
-
-        final PartitionTable all(AdminClient client) throws IOException, InterruptedException {
-            PartitionTable all = new PartitionTable();
-            Optional<String> last = all.add(client.ask(operation(), body()));
-            while (last.isPresent()) {
-                last = all.add(client.ask(operation(), AdminClient.startAfter(last.get())));
-            }
-            return all;
-        }
-    }
-
-    static final class Tables extends PartitionQuestion {
+    static final class Tables extends Question {
         Tables(Terminal terminal) {
             super(
                     terminal,
@@ -82,12 +52,13 @@ final class PartitionQuestions {
         }
 
         @Override
-        String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            return all(client).tables(asJson);
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            out.println(new PartitionTable(client.partitions()).byTable(asJson));
+            return ToolsCommand.OK;
         }
     }
 
-    static final class Partitions extends PartitionQuestion {
+    static final class Partitions extends Question {
         private final PositionalParamSpec table =
                 PositionalParamSpec.builder()
                         .type(String.class)
@@ -105,13 +76,17 @@ final class PartitionQuestions {
         }
 
         @Override
-        String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            PartitionTable all = all(client);
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             String name = table.getValue();
-            if (name != null && !all.keepOnly(name)) {
+            List<Partition> shown =
+                    client.partitions().stream()
+                            .filter(each -> name == null || name.equals(each.table()))
+                            .toList();
+            if (name != null && shown.isEmpty()) {
                 throw new IOException("there is no table '" + name + "'");
             }
-            return all.partitions(asJson);
+            out.println(new PartitionTable(shown).byPartition(asJson));
+            return ToolsCommand.OK;
         }
     }
 }

@@ -1,14 +1,15 @@
 package dev.stator.tools.cli;
 
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.AdminClient.Answered;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.report.NodeTable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -45,10 +46,6 @@ abstract class Question implements Callable<Integer> {
         return new CommandLine(spec);
     }
 
-    abstract String operation();
-
-    abstract String body();
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (ClientLoop loop = new ClientLoop(server.authorities());
@@ -59,18 +56,11 @@ abstract class Question implements Callable<Integer> {
     }
 
     /** Prints the answer, and returns the exit code. */
-    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-        out.println(answer(client, asJson));
+    abstract int run(AdminClient client, boolean asJson) throws IOException, InterruptedException;
+
+    /** Prints an answer as JSON or for people, and returns the exit code of a success. */
+    final <A> int print(Answered<A> answered, boolean asJson, Function<A, String> forPeople) {
+        out.println(asJson ? answered.json() : forPeople.apply(answered.answer()));
         return ToolsCommand.OK;
-    }
-
-    String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-        String text = client.ask(operation(), body());
-        return asJson ? text : forPeople(text);
-    }
-
-    /** The answer as a table. */
-    String forPeople(String answer) {
-        return NodeTable.of(answer);
     }
 }

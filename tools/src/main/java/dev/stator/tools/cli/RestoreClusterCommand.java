@@ -3,21 +3,19 @@ package dev.stator.tools.cli;
 import static dev.stator.tools.cli.Flags.flag;
 import static dev.stator.tools.cli.Flags.text;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.JobCall.EntryState;
+import dev.stator.model.admin.JobCall.PlanEntry;
+import dev.stator.model.admin.JobCall.RestoreSource;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.ClusterPlan;
-import dev.stator.tools.report.ClusterPlan.Entry;
-import dev.stator.tools.report.ClusterPlan.State;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -100,35 +98,30 @@ final class RestoreClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        SequencedMap<String, Json> query = query();
+        RestoreSource source = source();
         try (ClientLoop loop = new ClientLoop(server.authorities());
                 WaitingClient client =
                         new WaitingClient(loop, server.directEndpoint(), server.credentials())) {
-            return run(new ClusterRestoreRun(new AdminClient(client), query, this::say));
+            return run(new ClusterRestoreRun(new AdminClient(client), source, this::say));
         }
     }
 
-    private SequencedMap<String, Json> query() {
-        SequencedMap<String, Json> query = new LinkedHashMap<>();
+    private RestoreSource source() {
         String place = from.getValue();
+        List<String> names = tables.getValue();
         try {
             // A relative path is meant from here, and not from where the node was started.
             boolean isPath = !place.isBlank() && !place.contains("://") && !place.startsWith("s3:");
-            query.put(
-                    "From",
-                    new Json.Text(isPath ? Path.of(place).toAbsolutePath().toString() : place));
-            given(time)
-                    .ifPresent(text ->
-                            query.put("RestoreDateTime", new Json.Raw(RestoreTime.seconds(text))));
+            return new RestoreSource(
+                    isPath ? Path.of(place).toAbsolutePath().toString() : place,
+                    given(cluster),
+                    given(epoch),
+                    given(time).map(RestoreTime::seconds),
+                    names == null ? List.of() : names,
+                    !isSet(noCheck));
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        given(cluster).ifPresent(text -> query.put("Cluster", new Json.Text(text)));
-        given(epoch).ifPresent(text -> query.put("Epoch", new Json.Text(text)));
-        List<String> names = tables.getValue();
-        query.put("Tables", ClusterRestoreRun.texts(names == null ? List.of() : names));
-        query.put("CheckObjects", new Json.Raw(Boolean.toString(!isSet(noCheck))));
-        return query;
     }
 
     private static Optional<String> given(OptionSpec option) {
@@ -154,7 +147,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         boolean isMomentGiven = given(time).isPresent();
         say(plan.forPeople(isMomentGiven));
         say("");
-        List<Entry> promised = plan.entries().stream().filter(Entry::isRestorable).toList();
+        List<PlanEntry> promised = plan.entries().stream().filter(PlanEntry::isRestorable).toList();
         if (promised.isEmpty()) {
             return end(plan, "Nothing can be restored to this moment.", ToolsCommand.FAILED);
         }
@@ -177,12 +170,14 @@ final class RestoreClusterCommand implements Callable<Integer> {
                         + count(promised)
                         + ". After an interruption, run the same command again.");
         ClusterPlan last = run.restore(plan);
-        Set<String> keys = promised.stream().map(Entry::key).collect(Collectors.toSet());
-        List<Entry> done =
+        Set<String> keys = promised.stream().map(PlanEntry::key).collect(Collectors.toSet());
+        List<PlanEntry> done =
                 last.entries().stream()
-                        .filter(entry -> keys.contains(entry.key()) && entry.state() == State.DONE)
+                        .filter(entry ->
+                                keys.contains(entry.key()) && entry.state() == EntryState.DONE)
                         .toList();
-        String restored = "Restored %s, as of %s.".formatted(count(done), plan.text("RestoreTime"));
+        String restored =
+                "Restored %s, as of %s.".formatted(count(done), plan.summary().restoreTime());
         return done.size() == promised.size()
                 ? end(last, restored, ToolsCommand.OK)
                 : end(
@@ -200,8 +195,8 @@ final class RestoreClusterCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private static String count(List<Entry> entries) {
-        long backups = entries.stream().filter(Entry::isBackup).count();
+    private static String count(List<PlanEntry> entries) {
+        long backups = entries.stream().filter(PlanEntry::isBackup).count();
         long tables = entries.size() - backups;
         return "%d table%s and %d backup%s"
                 .formatted(tables, tables == 1 ? "" : "s", backups, backups == 1 ? "" : "s");

@@ -1,29 +1,26 @@
 package dev.stator.tools.cli;
 
-import java.math.BigDecimal;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 
 /** Parses the moment that {@code stator admin restore} restores. */
 final class RestoreTime {
-    private static final int MILLIS_DIGITS = 3;
 
     private RestoreTime() {}
 
     /**
-     * Returns the moment in seconds since 1970, as a JSON number.
+     * Returns the moment in seconds since 1970.
      *
      * @throws IllegalArgumentException if the text is neither such a number nor a time with an
      *     offset
      */
-    static String seconds(String text) {
+    static double seconds(String text) {
         if (text.matches("\\d{1,11}(\\.\\d{1,9})?")) {
-            return new BigDecimal(text).toPlainString();
+            return Double.parseDouble(text);
         }
         try {
-            return BigDecimal.valueOf(
-                            OffsetDateTime.parse(text).toInstant().toEpochMilli(), MILLIS_DIGITS)
-                    .toPlainString();
+            return seconds(OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(
                     "--to must be a time with an offset, such as 2026-12-24T18:30:00Z, or seconds since 1970, not '"
@@ -31,5 +28,9 @@ final class RestoreTime {
                             + "'",
                     e);
         }
+    }
+
+    static double seconds(Instant time) {
+        return time.toEpochMilli() / 1_000.0;
     }
 }

@@ -1,6 +1,8 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.report.ScrubTable;
 import dev.stator.tools.report.WantedScrub;
 import java.io.IOException;
@@ -35,16 +37,6 @@ final class ScrubQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "ListScrubs";
-    }
-
-    @Override
-    String body() {
-        return "{}";
-    }
-
-    @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
         ScrubTable first = list(client, Optional.empty());
         if (!now.<Boolean>getValue()) {
@@ -76,7 +68,7 @@ final class ScrubQuestion extends Question {
                     return wanted;
                 }
             } catch (IOException e) {
-                if (isStalled || e instanceof AdminClient.RefusedCallException) {
+                if (isStalled || e instanceof RefusedCallException) {
                     throw e;
                 }
             }
@@ -92,12 +84,11 @@ final class ScrubQuestion extends Question {
                         wanted.filter(WantedScrub::asksForFiles).isPresent());
         if (all.isOn()) {
             boolean checks = wanted.filter(WantedScrub::asksForObjects).isPresent();
-            all.addArchive(
-                    client.ask("DescribeArchive", "{\"CheckObjects\":%s}".formatted(checks)));
+            all.addArchive(client.ask(new DescribeArchive(checks)));
         }
         String name = table.getValue();
         if (name != null && !all.keepOnly(name)) {
-            throw new AdminClient.RefusedCallException("there is no table '" + name + "'");
+            throw new RefusedCallException("", "there is no table '" + name + "'");
         }
         return all;
     }

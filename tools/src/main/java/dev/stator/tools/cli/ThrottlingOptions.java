@@ -1,10 +1,11 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.admin.AdminClient;
+import dev.stator.model.admin.CapacityCall.ConfigureThrottling;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
+import java.util.Optional;
+import java.util.SequencedMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -93,21 +94,17 @@ final class ThrottlingOptions {
         spec.addOption(account).addOption(reset);
     }
 
-    /** Returns the body of ConfigureThrottling. */
-    String body() {
-        StringJoiner members = new StringJoiner(",", "{", "}");
-        members.add("\"Reset\":" + reset.<Boolean>getValue());
-        if (mode.getValue() instanceof String word) {
-            members.add("\"Mode\":" + AdminClient.quoted(word));
-        }
-        if (account.getValue() instanceof String id) {
-            members.add("\"Account\":" + AdminClient.quoted(id));
-        }
+    ConfigureThrottling request() {
+        SequencedMap<String, Long> given = new LinkedHashMap<>();
         numbers.forEach((member, option) -> {
             if (option.getValue() instanceof Long number) {
-                members.add(AdminClient.quoted(member) + ":" + number);
+                given.put(member, number);
             }
         });
-        return members.toString();
+        return new ConfigureThrottling(
+                Optional.ofNullable(mode.getValue()),
+                Optional.ofNullable(account.getValue()),
+                reset.<Boolean>getValue(),
+                given);
     }
 }

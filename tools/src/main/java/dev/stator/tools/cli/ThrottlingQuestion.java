@@ -1,6 +1,8 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.report.ThrottlingTable;
+import java.io.IOException;
 
 /** {@code stator admin throttling}. */
 final class ThrottlingQuestion extends Question {
@@ -15,17 +17,7 @@ final class ThrottlingQuestion extends Question {
     }
 
     @Override
-    String operation() {
-        return "ConfigureThrottling";
-    }
-
-    @Override
-    String body() {
-        return options.body();
-    }
-
-    @Override
-    String forPeople(String answer) {
-        return ThrottlingTable.of(answer);
+    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+        return print(client.call(options.request()), asJson, ThrottlingTable::of);
     }
 }

@@ -1,8 +1,12 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.canary.Connection;
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
+import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.CanaryRun;
 import dev.stator.tools.canary.EndpointTally;
@@ -85,10 +89,7 @@ final class UpgradeCheck implements AutoCloseable {
         List<String> notes = new ArrayList<>();
         Endpoint first = plan.targets().getFirst().tables();
         requireHealth(first, _ -> {});
-        List<Json> nodes =
-                Json.parse(ask(first, client -> client.ask("ListNodes", "{}")))
-                        .member("Nodes")
-                        .list();
+        List<ListedNode> nodes = ask(first, client -> client.ask(new ListNodes(false))).nodes();
         Path file = settings.stateFile().orElseGet(() -> fileOf(nodes));
         Baseline stored = Baseline.read(file, Instant.now());
         Baseline baseline = settings.accepts() ? Baseline.none() : stored;
@@ -141,18 +142,21 @@ final class UpgradeCheck implements AutoCloseable {
         long now = Instant.now().getEpochSecond();
         long from =
                 Math.clamp(baseline.at().getEpochSecond(), now - WINDOW_MAX.toSeconds(), now - 1);
-        String request = "{\"From\":%d,\"StepSeconds\":10,\"Subjects\":0}".formatted(from);
+        DescribeAvailability request =
+                new DescribeAvailability(
+                        Optional.of(from),
+                        Optional.empty(),
+                        Optional.of(10),
+                        "SERVER",
+                        "",
+                        "",
+                        "",
+                        0);
         for (CanaryPlan.Target target : plan.targets()) {
             try {
-                reading.addNodes(
-                        ask(
-                                target.tables(),
-                                client -> client.ask("DescribeAvailability", request)));
-            } catch (AdminClient.RefusedCallException e) {
+                reading.addNodes(ask(target.tables(), client -> client.ask(request)).nodes());
+            } catch (UnsupportedCallException e) {
                 // A node of an earlier version does not measure.
-                if (!String.valueOf(e.getMessage()).contains("UnknownOperation")) {
-                    throw e;
-                }
             }
         }
     }
@@ -188,7 +192,8 @@ final class UpgradeCheck implements AutoCloseable {
         return problems.stream().distinct().toList();
     }
 
-    private void noteGaps(Health health, List<Json> nodes, Reading reading, List<String> notes) {
+    private void noteGaps(
+            Health health, List<ListedNode> nodes, Reading reading, List<String> notes) {
         if (!health.isHealthy()) {
             notes.add(
                     "below feature level 9 not every replica can be checked: stator_replicas_stopped"
@@ -196,9 +201,8 @@ final class UpgradeCheck implements AutoCloseable {
         }
         List<String> routers =
                 nodes.stream()
-                        .filter(node ->
-                                node.member("Roles").list().contains(new Json.Text("router")))
-                        .map(node -> node.member("Name").text())
+                        .filter(node -> node.roles().contains("router"))
+                        .map(ListedNode::name)
                         .toList();
         List<String> unmeasured = routers.stream().filter(name -> !reading.hasNode(name)).toList();
         if (!unmeasured.isEmpty()) {
@@ -214,12 +218,9 @@ final class UpgradeCheck implements AutoCloseable {
     }
 
     /** Names the file after the nodes, since no answer names the cluster. */
-    private Path fileOf(List<Json> nodes) {
+    private Path fileOf(List<ListedNode> nodes) {
         List<String> names =
-                nodes.stream()
-                        .map(node -> node.member("Name").text() + " " + node.member("Zone").text())
-                        .sorted()
-                        .toList();
+                nodes.stream().map(node -> node.name() + " " + node.zone()).sorted().toList();
         return settings.stateDirectory()
                 .resolve("upgrade-check-%08x.json".formatted(names.hashCode()));
     }
@@ -230,7 +231,7 @@ final class UpgradeCheck implements AutoCloseable {
                 new WaitingClient(
                         loop, endpoint, plan.credentials(), 3 * Connection.TIMEOUT_SECONDS)) {
             return inquiry.of(new AdminClient(client));
-        } catch (AdminClient.RefusedCallException e) {
+        } catch (RefusedCallException e) {
             throw e;
         } catch (IOException e) {
             throw new NotYetException(List.of(String.valueOf(e.getMessage())));

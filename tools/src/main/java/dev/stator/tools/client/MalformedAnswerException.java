@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class MalformedAnswerException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    MalformedAnswerException(String message) {
+    public MalformedAnswerException(String message) {
         super(message);
     }
 }

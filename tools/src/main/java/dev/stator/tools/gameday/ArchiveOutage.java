@@ -1,6 +1,9 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.ArchivedTable;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ArchiveCall.SpoolStatus;
 import dev.stator.tools.gameday.ScenarioResult.Further;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,10 +41,9 @@ final class ArchiveOutage implements Fault {
     @Override
     public String evidence() throws IOException, InterruptedException {
         long seconds =
-                archive().member("Nodes").list().stream()
-                        .map(node -> node.member("SpoolAgeSeconds").text())
-                        .filter(age -> !age.isEmpty())
-                        .mapToLong(Long::parseLong)
+                archive().nodes().stream()
+                        .flatMap(node -> node.spool().stream())
+                        .mapToLong(SpoolStatus::spoolAgeSeconds)
                         .max()
                         .orElse(0);
         if (seconds < SPOOL_AGE_SECONDS_MIN) {
@@ -65,15 +67,14 @@ final class ArchiveOutage implements Fault {
 
     @Override
     public void checkOver() throws IOException, InterruptedException {
-        String latest = table().member("Latest").text();
-        if (latest.isEmpty() || Instant.parse(latest).isBefore(returned)) {
+        if (table().window().filter(window -> !window.latest().isBefore(returned)).isEmpty()) {
             throw new IOException("the archive has not caught up");
         }
     }
 
     @Override
     public Further finish(long endMillis) throws IOException, InterruptedException {
-        int gaps = table().member("Gaps").list().size();
+        int gaps = table().gaps().size();
         return new Further(
                 List.of(
                         new Check(
@@ -81,13 +82,13 @@ final class ArchiveOutage implements Fault {
                 List.of());
     }
 
-    private Json archive() throws IOException, InterruptedException {
-        return stage.operator().askAdmin("DescribeArchive", "{}");
+    private Archive archive() throws IOException, InterruptedException {
+        return stage.operator().askAdmin(new DescribeArchive(false));
     }
 
-    private Json table() throws IOException, InterruptedException {
-        return archive().member("Tables").list().stream()
-                .filter(table -> table.member("Table").text().equals(Clients.TABLE))
+    private ArchivedTable table() throws IOException, InterruptedException {
+        return archive().tables().stream()
+                .filter(table -> table.table().equals(Clients.TABLE))
                 .findAny()
                 .orElseThrow(() -> new IOException("the archive lacks the table"));
     }

@@ -1,6 +1,7 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.OperatorCall;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
@@ -70,8 +71,8 @@ final class Connections implements AutoCloseable {
     }
 
     /** The same for an operation of {@code stator admin}. */
-    Json askAdmin(String operation, String body) throws IOException, InterruptedException {
-        return Json.parse(use(client -> new AdminClient(client).ask(operation, body)));
+    <A> A askAdmin(OperatorCall<A> call) throws IOException, InterruptedException {
+        return use(client -> new AdminClient(client).ask(call));
     }
 
     Health health() throws IOException, InterruptedException {

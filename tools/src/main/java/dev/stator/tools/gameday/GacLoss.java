@@ -1,8 +1,12 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.model.admin.CapacityCall.ConfigureThrottling;
 import dev.stator.tools.gameday.ScenarioResult.Further;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -35,8 +39,11 @@ final class GacLoss implements Fault {
     public void prepare() throws IOException, InterruptedException {
         stage.operator()
                 .askAdmin(
-                        "ConfigureThrottling",
-                        "{\"Reset\":false,\"Mode\":\"provisioned\",\"BurstSeconds\":0}");
+                        new ConfigureThrottling(
+                                Optional.of("provisioned"),
+                                Optional.empty(),
+                                false,
+                                new LinkedHashMap<>(Map.of("BurstSeconds", 0L))));
         stage.createTable(
                 stage.operator(),
                 TABLE,
@@ -79,13 +86,8 @@ final class GacLoss implements Fault {
 
     /** Routers know what is left in a bucket only from the grants of GAC. */
     private boolean gacHasBucket() throws IOException, InterruptedException {
-        return stage
-                .operator()
-                .askAdmin("DescribeCapacity", "{\"Table\":\"%s\",\"Seconds\":10}".formatted(TABLE))
-                .member("Resources")
-                .list()
-                .stream()
-                .anyMatch(table -> !table.member("Writes").member("BurstUnits").text().isEmpty());
+        return stage.consumption(TABLE).stream()
+                .anyMatch(table -> table.writes().burstUnits().isPresent());
     }
 
     @Override
@@ -111,7 +113,10 @@ final class GacLoss implements Fault {
     @Override
     public Further finish(long endMillis) throws IOException, InterruptedException {
         flood.close();
-        stage.operator().askAdmin("ConfigureThrottling", "{\"Reset\":true}");
+        stage.operator()
+                .askAdmin(
+                        new ConfigureThrottling(
+                                Optional.empty(), Optional.empty(), true, new LinkedHashMap<>()));
         long percent =
                 100 * flood.served(fromSecond, toSecond) / (PROVISION * (toSecond - fromSecond));
         return new Further(

@@ -1,6 +1,7 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall;
+import dev.stator.model.admin.CapacityCall.Resource;
 import dev.stator.tools.gameday.Observer.Report;
 import dev.stator.tools.gameday.ScenarioResult.Further;
 import java.io.IOException;
@@ -55,18 +56,10 @@ final class HotKey implements Fault {
     /** The key counts as found once it has most of the access that the table has had lately. */
     @Override
     public List<Report> reports() throws IOException, InterruptedException {
-        Json answer =
-                stage.operator()
-                        .askAdmin(
-                                "DescribeCapacity",
-                                "{\"Table\":\"%s\",\"Seconds\":10}".formatted(Clients.TABLE));
-        for (Json table : answer.member("Resources").list()) {
-            double access =
-                    number(table.member("Reads").member("ConsumedUnits"))
-                            + 3 * number(table.member("Writes").member("ConsumedUnits"));
-            for (Json key : table.member("AccessedKeys").list()) {
-                if (key.member("PartitionKey").text().equals(KEY)
-                        && number(key.member("Count")) > access / 2) {
+        for (Resource table : stage.consumption(Clients.TABLE)) {
+            double access = table.reads().consumedUnits() + 3 * table.writes().consumedUnits();
+            for (CapacityCall.HotKey key : table.accessedKeys()) {
+                if (key.partitionKey().equals(KEY) && key.count() > access / 2) {
                     return List.of(
                             new Report(
                                     KEY,
@@ -78,10 +71,6 @@ final class HotKey implements Fault {
             }
         }
         return List.of();
-    }
-
-    private static double number(Json value) {
-        return value.text().isEmpty() ? 0 : Double.parseDouble(value.text());
     }
 
     @Override
@@ -105,13 +94,10 @@ final class HotKey implements Fault {
     public Further finish(long endMillis) throws IOException, InterruptedException {
         countKeys("DISABLE");
         long stored =
-                (long)
-                        number(
-                                stage.operator()
-                                        .ask("GetItem", Clients.readRequest(Clients.TABLE, KEY))
-                                        .member("Item")
-                                        .member("hits")
-                                        .member("N"));
+                stage.operator()
+                        .ask("GetItem", Clients.readRequest(Clients.TABLE, KEY))
+                        .at("/Item/hits/N")
+                        .number();
         long least = flood.served(0, Long.MAX_VALUE);
         long most = flood.offered(0, Long.MAX_VALUE);
         return new Further(

@@ -1,6 +1,10 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.NodeCall.Events;
+import dev.stator.model.admin.NodeCall.ListEvents;
+import dev.stator.model.admin.WatchCall.Alarms;
+import dev.stator.model.admin.WatchCall.ListAlarms;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.gameday.Entry.Source;
 import dev.stator.tools.report.AlarmLines;
@@ -42,8 +46,8 @@ final class Observer implements AutoCloseable {
         Connections operator = stage.operator();
         Map<Source, Question> questions = new EnumMap<>(Source.class);
         questions.put(Source.HEALTH, () -> problems(operator.health()));
-        questions.put(Source.EVENT, () -> events(operator.askAdmin("ListEvents", "{}")));
-        questions.put(Source.ALARM, () -> alarms(operator.askAdmin("ListAlarms", "{}")));
+        questions.put(Source.EVENT, () -> events(operator.askAdmin(new ListEvents())));
+        questions.put(Source.ALARM, () -> alarms(operator.askAdmin(new ListAlarms())));
         questions.put(Source.READY, () -> readiness(stage.balancer()));
         questions.put(Source.ADMIN, ofFault);
         List<Repeaters.Step> steps = new ArrayList<>();
@@ -89,24 +93,21 @@ final class Observer implements AutoCloseable {
                 .toList();
     }
 
-    private static List<Report> events(Json answer) {
-        return answer.member("Events").list().stream()
-                .map(event -> {
-                    String text = event.member("Event").text();
-                    return new Report(event.member("Time").text() + text, "", "", text);
-                })
+    private static List<Report> events(Events answer) {
+        return answer.events().stream()
+                .map(each -> new Report(each.time() + each.event(), "", "", each.event()))
                 .toList();
     }
 
-    private static List<Report> alarms(Json answer) {
-        return answer.member("Alarms").list().stream()
+    private static List<Report> alarms(Alarms answer) {
+        return answer.alarms().stream()
                 .map(alarm -> {
                     String title = AlarmLines.title(alarm);
                     return new Report(
-                            title + alarm.member("Since").text(),
-                            alarm.member("Name").text(),
+                            title + alarm.since(),
+                            alarm.name(),
                             "",
-                            title + ": " + alarm.member("Message").text());
+                            title + ": " + alarm.message());
                 })
                 .toList();
     }

@@ -1,10 +1,11 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.model.admin.GroupCall.Group;
+import dev.stator.model.admin.GroupCall.ReplicaState;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.report.GroupPage.Group;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -83,7 +84,7 @@ abstract class PowerLoss implements Fault {
                                 group.members().stream()
                                         .anyMatch(member ->
                                                 names.contains(member.node())
-                                                        && member.state().equals("AWAY")))
+                                                        && member.is(ReplicaState.AWAY)))
                         .toList();
         if (groups.isEmpty()) {
             throw new IOException("no group misses a member");

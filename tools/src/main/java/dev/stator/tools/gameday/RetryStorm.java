@@ -1,11 +1,13 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.tools.gameday.Entry.Source;
 import dev.stator.tools.gameday.Observer.Report;
 import dev.stator.tools.gameday.ScenarioResult.Further;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -67,15 +69,18 @@ final class RetryStorm implements Fault {
 
     @Override
     public List<Report> reports() throws IOException, InterruptedException {
-        String failed =
-                stage.operator()
-                        .askAdmin(
-                                "DescribeAvailability",
-                                "{\"Account\":\"%s\",\"Name\":\"%s\"}".formatted(ACCOUNT, TABLE))
-                        .member("Writes")
-                        .member("Failed")
-                        .text();
-        return failed.isEmpty() || failed.equals("0")
+        DescribeAvailability call =
+                new DescribeAvailability(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        "SERVER",
+                        ACCOUNT,
+                        TABLE,
+                        "",
+                        0);
+        long failed = stage.operator().askAdmin(call).total().writes().failed();
+        return failed == 0
                 ? List.of()
                 : List.of(
                         new Report(

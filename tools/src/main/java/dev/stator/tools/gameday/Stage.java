@@ -1,11 +1,13 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall.DescribeCapacity;
+import dev.stator.model.admin.CapacityCall.Resource;
+import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cluster.LocalCluster;
 import dev.stator.tools.cluster.Node;
 import dev.stator.tools.cluster.Place;
-import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,16 +53,26 @@ record Stage(LocalCluster cluster, Balancer balancer, Connections operator, Path
         return nodes(place -> place.roles().contains(MEMDS));
     }
 
-    /** Returns the groups, which are fewer than a page. */
-    List<GroupPage.Group> groups() throws IOException, InterruptedException {
-        return GroupPage.of(operator.use(client -> new AdminClient(client).ask("ListGroups", "{}")))
-                .groups();
+    List<Group> groups() throws IOException, InterruptedException {
+        return operator.use(client -> new AdminClient(client).groups());
+    }
+
+    /** Returns what a table has consumed in the last ten seconds. */
+    List<Resource> consumption(String table) throws IOException, InterruptedException {
+        return operator.askAdmin(
+                        new DescribeCapacity(
+                                Optional.empty(),
+                                Optional.of(table),
+                                Optional.of(10),
+                                Optional.empty(),
+                                Optional.empty()))
+                .resources();
     }
 
     /** Returns the node that leads the system group. */
     Node controlPlane() throws IOException, InterruptedException {
         return groups().stream()
-                .filter(group -> group.table().equals("(metadata)"))
+                .filter(group -> group.table().isEmpty())
                 .flatMap(group -> nodes(place -> place.name().equals(group.leader())).stream())
                 .findAny()
                 .orElseThrow(() -> new IOException("the system group has no leader"));

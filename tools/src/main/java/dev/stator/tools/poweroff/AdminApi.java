@@ -1,15 +1,17 @@
 package dev.stator.tools.poweroff;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.GroupCall.Replica;
+import dev.stator.model.admin.GroupCall.ReplicaState;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.Node;
-import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
-import dev.stator.tools.report.NodePage;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,42 +25,40 @@ record AdminApi(AdminClient admin) {
     }
 
     void drain(Node drained) throws IOException, InterruptedException {
-        admin.ask("DrainNode", "{\"NodeName\":\"%s\",\"Drain\":true}".formatted(drained.name()));
+        admin.ask(new DrainNode(drained.name(), true));
     }
 
     /** Takes a node out of the cluster, unless an earlier call has. */
     void remove(Node removed) throws IOException, InterruptedException {
         if (listed(removed).isPresent()) {
-            admin.ask("RemoveNode", "{\"NodeName\":\"%s\"}".formatted(removed.name()));
+            admin.ask(new RemoveNode(removed.name()));
         }
     }
 
     long replicasOn(Node member) throws IOException, InterruptedException {
         return listed(member)
                 .orElseThrow(() -> new IOException(member.name() + " is not listed"))
-                .member("Replicas")
-                .number();
+                .replicas();
     }
 
-    private Optional<Json> listed(Node member) throws IOException, InterruptedException {
-        return Json.parse(admin.ask("ListNodes", "{}")).member("Nodes").list().stream()
-                .filter(listed -> listed.member("Name").text().equals(member.name()))
+    private Optional<ListedNode> listed(Node member) throws IOException, InterruptedException {
+        return admin.ask(new ListNodes(false)).nodes().stream()
+                .filter(listed -> listed.name().equals(member.name()))
                 .findFirst();
     }
 
     /** Returns how many partitions the table and its index have. */
     int partitions() throws IOException, InterruptedException {
         return (int)
-                groups().stream()
-                        .flatMap(page -> page.groups().stream())
+                admin.groups().stream()
                         .filter(group -> group.table().startsWith(Table.NAME))
                         .count();
     }
 
     /** Returns what {@code stator admin health} finds wrong. */
     Optional<String> illness() throws IOException, InterruptedException {
-        Health health = Health.of(NodePage.of(admin.ask("ListNodes", "{}")));
-        groups().forEach(health::add);
+        Health health = Health.of(admin.ask(new ListNodes(false)));
+        admin.groups().forEach(health::add);
         return health.isHealthy()
                 ? Optional.empty()
                 : Optional.of(String.join("; ", health.forPeople().lines().toList()));
@@ -66,25 +66,14 @@ record AdminApi(AdminClient admin) {
 
     /** Fails if the table has no replica left, which no wait would mend. */
     void checkReplicasExist() throws FindingException, IOException, InterruptedException {
-        List<GroupPage.Replica> replicas =
-                groups().stream()
-                        .flatMap(page -> page.groups().stream())
+        List<Replica> replicas =
+                admin.groups().stream()
                         .filter(group -> group.table().equals(Table.NAME))
                         .flatMap(group -> group.members().stream())
                         .toList();
         if (!replicas.isEmpty()
-                && replicas.stream().allMatch(replica -> replica.state().equals("MISSING"))) {
+                && replicas.stream().allMatch(replica -> replica.is(ReplicaState.MISSING))) {
             throw new FindingException("every node has lost all its replicas of the table");
         }
-    }
-
-    private List<GroupPage> groups() throws IOException, InterruptedException {
-        List<GroupPage> pages = new ArrayList<>();
-        for (Optional<String> after = Optional.of("0");
-                after.isPresent();
-                after = pages.getLast().last()) {
-            pages.add(GroupPage.of(admin.ask("ListGroups", AdminClient.startAfter(after.get()))));
-        }
-        return pages;
     }
 }

@@ -1,6 +1,11 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.ArchiveFinding;
+import dev.stator.model.admin.ArchiveCall.ArchiveState;
+import dev.stator.model.admin.ArchiveCall.RestoreWindow;
+import dev.stator.model.admin.ArchiveCall.SpoolStatus;
+import dev.stator.model.admin.ArchiveCall.SpoolingNode;
 import dev.stator.tools.report.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,7 +14,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** What the answer of DescribeArchive means for the health of a cluster. */
-final class ArchiveHealth {
+record ArchiveHealth(Archive archive) {
     /** The latest restorable time is promised to be no older. */
     private static final long LAG_SECONDS_MAX = 300;
 
@@ -19,35 +24,25 @@ final class ArchiveHealth {
     /** The finding is repeated daily while the copy writes, and an idle copy writes hourly. */
     private static final Duration COPY_IS_NEWS = Duration.ofHours(26);
 
-    private final Json archive;
-
-    ArchiveHealth(String answer) {
-        archive = Json.parse(answer);
-    }
-
     List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>(new LossTable(archive).problems());
-        List<Json> open =
-                archive.member("Findings").list().stream()
-                        .filter(finding -> ScrubbedGroup.isTrue(finding, "Open"))
-                        .toList();
+        List<Problem> problems = new ArrayList<>(LossTable.of(archive).problems());
+        List<ArchiveFinding> open =
+                archive.findings().stream().filter(ArchiveFinding::open).toList();
         if (!open.isEmpty()) {
             String more = open.size() > 1 ? ", and " + (open.size() - 1) + " more" : "";
-
             Kind kind =
-                    text(open.getFirst(), "Kind").equals("TOO_LARGE")
+                    open.getFirst().kind().equals("TOO_LARGE")
                             ? Kind.ARCHIVE_FULL
                             : Kind.ARCHIVE_FINDING;
-            problems.add(new Problem(kind, "", text(open.getFirst(), "Detail") + more));
+            problems.add(new Problem(kind, "", open.getFirst().detail() + more));
         }
-        if (!text(archive, "Error").isEmpty()) {
-            problems.add(new Problem(Kind.ARCHIVIST_FAILS, "", text(archive, "Error")));
-        }
-        for (Json node : archive.member("Nodes").list()) {
-            if (!text(node, "Error").isEmpty()) {
-                problems.add(
-                        new Problem(Kind.UPLOAD_FAILS, text(node, "Node"), text(node, "Error")));
-            }
+        archive.error()
+                .ifPresent(error -> problems.add(new Problem(Kind.ARCHIVIST_FAILS, "", error)));
+        for (SpoolingNode node : archive.nodes()) {
+            node.spool()
+                    .flatMap(SpoolStatus::error)
+                    .ifPresent(error ->
+                            problems.add(new Problem(Kind.UPLOAD_FAILS, node.node(), error)));
         }
         if (lagSeconds().orElse(0) > LAG_SECONDS_MAX) {
             problems.add(new Problem(Kind.ARCHIVE_BEHIND, "", lag()));
@@ -57,9 +52,9 @@ final class ArchiveHealth {
 
     /** Returns the age of the oldest latest restorable time; empty while no table has a window. */
     OptionalLong lagSeconds() {
-        return archive.member("Tables").list().stream()
-                .filter(table -> !text(table, "Latest").isEmpty())
-                .mapToLong(table -> ScrubbedGroup.number(table, "LagSeconds"))
+        return archive.tables().stream()
+                .flatMap(table -> table.window().stream())
+                .mapToLong(RestoreWindow::lagSeconds)
                 .max();
     }
 
@@ -69,52 +64,45 @@ final class ArchiveHealth {
             return "; no archive: nothing can be backed up or restored";
         }
         String summary = lagSeconds().isEmpty() ? "" : "; archive: " + lag();
-        long gaps =
-                archive.member("Tables").list().stream()
-                        .mapToLong(table -> table.member("Gaps").list().size())
-                        .sum();
+        long gaps = archive.tables().stream().mapToLong(table -> table.gaps().size()).sum();
         if (gaps > 0) {
             summary += "; gaps in the archive's windows: " + gaps;
         }
-        if (text(archive, "State").equals("OPENING")) {
+        if (archive.state() == ArchiveState.OPENING) {
             summary += "; the archive is not read yet";
         }
-        summary += new LossTable(archive).summary();
-        summary += copy();
-        if (text(archive, "EpochCause").isEmpty()) {
-            return summary;
-        }
-        Instant began = Instant.parse(text(archive, "EpochBegan"));
-        return began.plus(EPOCH_IS_NEWS).isBefore(Instant.parse(text(archive, "Now")))
-                ? summary
-                : summary
-                        + "; the archive began a new epoch at "
-                        + began
-                        + ", and left the one before: "
-                        + text(archive, "EpochCause");
+        return summary + LossTable.of(archive).summary() + copy() + newEpoch();
     }
 
     boolean isMissing() {
-        return text(archive, "State").equals("NONE");
+        return archive.state() == ArchiveState.NONE;
     }
 
     private String copy() {
-        return archive.member("Findings").list().reversed().stream()
-                .filter(finding -> text(finding, "Kind").equals("COPY"))
+        return archive.findings().reversed().stream()
                 .filter(finding ->
-                        Instant.parse(text(finding, "Found"))
-                                .plus(COPY_IS_NEWS)
-                                .isAfter(Instant.parse(text(archive, "Now"))))
+                        finding.kind().equals("COPY") && isNews(finding.found(), COPY_IS_NEWS))
                 .findFirst()
-                .map(finding -> "; " + text(finding, "Detail"))
+                .map(finding -> "; " + finding.detail())
                 .orElse("");
     }
 
-    private String lag() {
-        return "restorable up to %s ago".formatted(ScrubbedGroup.age(lagSeconds().orElseThrow()));
+    private String newEpoch() {
+        return archive.epoch()
+                .filter(epoch -> isNews(epoch.epochBegan(), EPOCH_IS_NEWS))
+                .flatMap(epoch ->
+                        epoch.epochCause()
+                                .map(cause ->
+                                        "; the archive began a new epoch at %s, and left the one before: %s"
+                                                .formatted(epoch.epochBegan(), cause)))
+                .orElse("");
     }
 
-    private static String text(Json object, String member) {
-        return object.member(member).text();
+    private boolean isNews(Instant time, Duration lifetime) {
+        return archive.now().filter(time.plus(lifetime)::isAfter).isPresent();
+    }
+
+    private String lag() {
+        return "restorable up to %s ago".formatted(ScrubLines.age(lagSeconds().orElseThrow()));
     }
 }

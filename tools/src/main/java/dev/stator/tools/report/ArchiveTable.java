@@ -1,6 +1,15 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.ArchiveEpoch;
+import dev.stator.model.admin.ArchiveCall.ArchiveFinding;
+import dev.stator.model.admin.ArchiveCall.ArchiveState;
+import dev.stator.model.admin.ArchiveCall.ArchivedTable;
+import dev.stator.model.admin.ArchiveCall.ArchivistStatus;
+import dev.stator.model.admin.ArchiveCall.Gap;
+import dev.stator.model.admin.ArchiveCall.RestoreWindow;
+import dev.stator.model.admin.ArchiveCall.SpoolStatus;
+import dev.stator.model.admin.ArchiveCall.SpoolingNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,124 +19,119 @@ public final class ArchiveTable {
     private static final String TABLE_ROW = "%-30s %4s  %-27s  %s";
     private static final String NODE_ROW = "%-30s %s";
 
-    private final Json archive;
+    private final Archive archive;
     private final List<String> lines = new ArrayList<>();
 
-    private ArchiveTable(Json archive) {
+    private ArchiveTable(Archive archive) {
         this.archive = archive;
     }
 
-    public static String of(String answer) {
-        Json archive = Json.parse(answer);
+    public static String of(Archive archive) {
         String state =
-                switch (text(archive, "State")) {
-                    case "NONE" -> "no archive: the configuration lacks the key 'archive'";
-                    case "UNUSED" ->
+                switch (archive.state()) {
+                    case NONE -> "no archive: the configuration lacks the key 'archive'";
+                    case UNUSED ->
                             "archive %s: unused until a table enables point-in-time recovery"
-                                    .formatted(text(archive, "Location"));
-                    default -> new ArchiveTable(archive).describe();
+                                    .formatted(archive.location().orElseThrow());
+                    case OPENING, OPEN -> new ArchiveTable(archive).describe();
                 };
-        List<String> lines = new ArrayList<>(new LossTable(archive).lines());
+        List<String> lines = new ArrayList<>(LossTable.of(archive).lines());
         lines.addAll(0, lines.isEmpty() ? List.of(state) : List.of(state, ""));
         return String.join(System.lineSeparator(), lines);
     }
 
     private String describe() {
-        addSummary();
+        lines.add("archive " + archive.location().orElseThrow());
+        archive.epoch()
+                .ifPresentOrElse(
+                        this::addEpoch,
+                        () -> lines.add("no epoch yet: the archive begins at feature level 9"));
         lines.add("");
         lines.add(TABLE_ROW.formatted("table", "days", "earliest", "latest"));
-        archive.member("Tables").list().forEach(this::addTable);
+        archive.tables().forEach(this::addTable);
         lines.add("");
         lines.add(NODE_ROW.formatted("node", "spool"));
-        for (Json node : archive.member("Nodes").list()) {
-            lines.add(NODE_ROW.formatted(text(node, "Node"), spool(node)));
+        for (SpoolingNode node : archive.nodes()) {
+            lines.add(
+                    NODE_ROW.formatted(
+                            node.node(),
+                            node.spool().map(ArchiveTable::spool).orElse("no answer")));
         }
-        List<Json> findings = archive.member("Findings").list();
-        if (!findings.isEmpty()) {
+        if (!archive.findings().isEmpty()) {
             lines.add("");
-            findings.forEach(finding -> lines.add(finding(finding)));
+            archive.findings().forEach(finding -> lines.add(finding(finding)));
         }
         return String.join(System.lineSeparator(), lines);
     }
 
-    private void addSummary() {
-        lines.add("archive %s".formatted(text(archive, "Location")));
-        if (text(archive, "Epoch").isEmpty()) {
-            lines.add("no epoch yet: the archive begins at feature level 9");
-            return;
-        }
-        lines.add(
-                "epoch %s since %s".formatted(text(archive, "Epoch"), text(archive, "EpochBegan")));
-        addIfGiven("EpochCause", "the epoch before was left: %s");
-        addIfGiven("Error", "the archivist fails: %s");
-        if (!text(archive, "State").equals("OPEN")) {
-            lines.add("the archivist has not read the manifest yet");
-            return;
-        }
+    private void addEpoch(ArchiveEpoch epoch) {
+        lines.add("epoch %s since %s".formatted(epoch.epoch(), epoch.epochBegan()));
+        epoch.epochCause().ifPresent(cause -> lines.add("the epoch before was left: " + cause));
+        archive.error().ifPresent(error -> lines.add("the archivist fails: " + error));
+        archive.archivist()
+                .filter(_ -> archive.state() == ArchiveState.OPEN)
+                .ifPresentOrElse(
+                        this::addManifest,
+                        () -> lines.add("the archivist has not read the manifest yet"));
+    }
+
+    private void addManifest(ArchivistStatus status) {
         lines.add(
                 "manifest %d: %s in %s"
                         .formatted(
-                                number(archive, "Manifest"),
-                                size(number(archive, "StoredBytes")),
-                                Problem.counted(number(archive, "Layers"), "layer")));
-        addIfGiven("Checked", "all objects were checked at %s");
-        if (number(archive, "WantedBases") > 0) {
-            lines.add(Problem.counted(number(archive, "WantedBases"), "base") + " wanted");
+                                status.manifest(),
+                                size(status.storedBytes()),
+                                Problem.counted(status.layers(), "layer")));
+        status.checked().ifPresent(time -> lines.add("all objects were checked at " + time));
+        if (status.wantedBases() > 0) {
+            lines.add(Problem.counted(status.wantedBases(), "base") + " wanted");
         }
     }
 
-    private void addIfGiven(String member, String format) {
-        if (!text(archive, member).isEmpty()) {
-            lines.add(format.formatted(text(archive, member)));
-        }
-    }
-
-    private void addTable(Json table) {
-        String name = text(table, "Table").isEmpty() ? "(metadata)" : text(table, "Table");
-        boolean hasWindow = !text(table, "Latest").isEmpty();
-        String lag = ScrubbedGroup.age(number(table, "LagSeconds"));
+    private void addTable(ArchivedTable table) {
         lines.add(
                 TABLE_ROW.formatted(
-                        name,
-                        text(table, "Days"),
-                        hasWindow ? text(table, "Earliest") : "none yet",
-                        hasWindow ? "%s (%s ago)".formatted(text(table, "Latest"), lag) : "-"));
-        for (Json gap : table.member("Gaps").list()) {
-            String to = text(gap, "To");
+                        GroupTable.nameOf(table.table()),
+                        table.days(),
+                        table.window()
+                                .map(window -> window.earliest().toString())
+                                .orElse("none yet"),
+                        table.window().map(ArchiveTable::latest).orElse("-")));
+        for (Gap gap : table.gaps()) {
             lines.add(
                     "  gap from %s %s"
                             .formatted(
-                                    text(gap, "From"),
-                                    to.isEmpty() ? "until a new base ends it" : "to " + to));
+                                    gap.from(),
+                                    gap.to()
+                                            .map(to -> "to " + to)
+                                            .orElse("until a new base ends it")));
         }
     }
 
-    private static String spool(Json node) {
-        if (!ScrubbedGroup.isTrue(node, "Answers")) {
-            return "no answer";
-        }
+    private static String latest(RestoreWindow window) {
+        return "%s (%s ago)".formatted(window.latest(), ScrubLines.age(window.lagSeconds()));
+    }
+
+    private static String spool(SpoolStatus spool) {
         List<String> parts = new ArrayList<>();
-        long bytes = number(node, "SpoolBytes");
-        String age = ScrubbedGroup.age(number(node, "SpoolAgeSeconds"));
+        long bytes = spool.spoolBytes();
+        String age = ScrubLines.age(spool.spoolAgeSeconds());
         parts.add(bytes == 0 ? "empty" : "%s, the oldest for %s".formatted(size(bytes), age));
-        if (number(node, "LostBytes") > 0) {
-            parts.add(size(number(node, "LostBytes")) + " given up");
+        if (spool.lostBytes() > 0) {
+            parts.add(size(spool.lostBytes()) + " given up");
         }
-        if (!text(node, "Error").isEmpty()) {
-            parts.add("the upload fails: " + text(node, "Error"));
-        }
+        spool.error().ifPresent(error -> parts.add("the upload fails: " + error));
         return String.join("; ", parts);
     }
 
-    static String finding(Json finding) {
-        String group = text(finding, "Group");
+    static String finding(ArchiveFinding finding) {
         return "%s %s%s%s: %s"
                 .formatted(
-                        text(finding, "Found"),
-                        text(finding, "Kind").toLowerCase(Locale.ROOT).replace('_', ' '),
-                        group.isEmpty() ? "" : " in group " + group,
-                        ScrubbedGroup.isTrue(finding, "Open") ? " (open)" : "",
-                        text(finding, "Detail"));
+                        finding.found(),
+                        finding.kind().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        finding.group().map(group -> " in group " + group).orElse(""),
+                        finding.open() ? " (open)" : "",
+                        finding.detail());
     }
 
     /** Rounds up, so that only nothing shows as zero. */
@@ -135,13 +139,5 @@ public final class ArchiveTable {
         return bytes < 10 << 20
                 ? Math.ceilDiv(bytes, 1 << 10) + " KiB"
                 : Math.ceilDiv(bytes, 1 << 20) + " MiB";
-    }
-
-    private static String text(Json object, String member) {
-        return object.member(member).text();
-    }
-
-    private static long number(Json object, String member) {
-        return ScrubbedGroup.number(object, member);
     }
 }

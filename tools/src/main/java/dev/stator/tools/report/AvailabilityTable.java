@@ -1,6 +1,13 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.WatchCall.Availability;
+import dev.stator.model.admin.WatchCall.MeasuredNode;
+import dev.stator.model.admin.WatchCall.MeasuredSubject;
+import dev.stator.model.admin.WatchCall.Point;
+import dev.stator.model.admin.WatchCall.Quality;
+import dev.stator.model.admin.WatchCall.Silence;
+import dev.stator.model.admin.WatchCall.Tallies;
+import dev.stator.model.admin.WatchCall.Tally;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
@@ -17,18 +24,18 @@ public final class AvailabilityTable {
     /** Older silences of a node, or of the service, are only counted. */
     private static final int SILENCES_MAX = 10;
 
-    private final Json answer;
+    private final Availability answer;
     private final List<String> lines = new ArrayList<>();
 
-    private AvailabilityTable(Json answer) {
+    private AvailabilityTable(Availability answer) {
         this.answer = answer;
     }
 
     /**
      * @param subjects the heading of the subjects, such as "table"
      */
-    public static String of(String json, String subjects) {
-        AvailabilityTable table = new AvailabilityTable(Json.parse(json));
+    public static String of(Availability answer, String subjects) {
+        AvailabilityTable table = new AvailabilityTable(answer);
         table.addSummary();
         table.addPoints();
         table.addSubjects(subjects);
@@ -37,89 +44,90 @@ public final class AvailabilityTable {
     }
 
     private void addSummary() {
-        double objective = number(answer, "Objective");
-        double silentSeconds = number(answer, "SilentSeconds");
-        double measuredSeconds = number(answer, "MeasuredSeconds");
+        double objective = answer.objective();
+        double silentSeconds = answer.silentSeconds().doubleValue();
+        double measuredSeconds = answer.measuredSeconds().doubleValue();
         boolean isMissed = silentSeconds > measuredSeconds * (1 - objective);
-        for (String access : List.of("Reads", "Writes")) {
-            Json tally = answer.member(access);
-            isMissed |= requests(tally) > 0 && number(tally, "Availability") < objective;
+        for (Tally tally : List.of(answer.total().reads(), answer.total().writes())) {
+            isMissed |= tally.quality().filter(told -> told.availability() < objective).isPresent();
         }
         List<String> gaps = gaps();
-        String verdict = hasRequests(answer) ? "met" : "no requests";
+        String verdict = hasRequests(answer.total()) ? "met" : "no requests";
         lines.add(
                 "objective %s %% since %s: %s"
                         .formatted(
                                 BigDecimal.valueOf(objective).movePointRight(2).toPlainString(),
-                                time(answer, "From"),
+                                Instant.ofEpochSecond(answer.from()),
                                 isMissed
                                         ? "missed"
                                         : verdict + (gaps.isEmpty() ? "" : ", as far as known")));
-        lines.add(summary("reads", answer.member("Reads")));
-        lines.add(summary("writes", answer.member("Writes")));
+        lines.add(summary("reads", answer.total().reads()));
+        lines.add(summary("writes", answer.total().writes()));
         lines.add(
                 "time    %s without an answer from any router, of %s measured"
                         .formatted(duration(silentSeconds), duration(measuredSeconds)));
-        if (answer.member("LeaderlessSeconds").text().matches(".*[1-9].*")) {
-            lines.add(
-                    "        %s of it for partitions without a leader, by their share"
-                            .formatted(duration(number(answer, "LeaderlessSeconds"))));
-        }
+        answer.leaderlessSeconds()
+                .filter(seconds -> seconds.signum() != 0)
+                .ifPresent(seconds ->
+                        lines.add(
+                                "        %s of it for partitions without a leader, by their share"
+                                        .formatted(duration(seconds.doubleValue()))));
         lines.addAll(gaps);
     }
 
-    private static String summary(String name, Json tally) {
-        if (requests(tally) == 0) {
+    private static String summary(String name, Tally tally) {
+        if (tally.quality().isEmpty()) {
             return "%-7s none".formatted(name);
         }
+        Quality quality = tally.quality().get();
         return "%-7s %s of %d succeeded; %s failed, %s throttled; p50 %s ms, p99 %s ms"
                 .formatted(
                         name,
-                        percent(tally),
-                        requests(tally),
-                        tally.member("Failed").text(),
-                        tally.member("Throttled").text(),
-                        millis(tally, "P50Millis"),
-                        millis(tally, "P99Millis"));
+                        percent(quality),
+                        tally.requests(),
+                        tally.failed(),
+                        tally.throttled(),
+                        millis(quality.p50Millis()),
+                        millis(quality.p99Millis()));
     }
 
     /** Returns a line for each reason why the figures are not complete. */
     private List<String> gaps() {
         List<String> gaps = new ArrayList<>();
-        for (Json node : answer.member("Nodes").list()) {
-            AlarmLines.whyMissing(node)
+        for (MeasuredNode node : answer.nodes()) {
+            AlarmLines.whyMissing(node.asked())
                     .ifPresent(why -> gaps.add(why + ": its counts are missing"));
-            if (node.member("Damaged").text().equals("true")) {
+            if (node.damaged()) {
                 gaps.add(
                         "node %s has damaged records in its history: they are left out"
-                                .formatted(node.member("Name").text()));
+                                .formatted(node.asked().name()));
             }
         }
-        if (!answer.member("IncompleteBefore").text().isEmpty()) {
+        if (answer.incompleteBefore().isPresent()) {
             gaps.add(
                     "incomplete before %s: the history is too large to read at once, or has reached its size limit"
-                            .formatted(time(answer, "IncompleteBefore")));
+                            .formatted(Instant.ofEpochSecond(answer.incompleteBefore().get())));
         }
         return gaps;
     }
 
     private void addPoints() {
-        List<Json> points =
-                answer.member("Points").list().stream()
+        List<Point> points =
+                answer.points().stream()
                         .filter(point ->
-                                hasRequests(point)
-                                        || number(point, "PartlySilentSeconds") > 0
-                                        || number(point, "SilentSeconds") > 0)
+                                hasRequests(point.tallies())
+                                        || point.partlySilentSeconds().doubleValue() > 0
+                                        || point.silentSeconds().doubleValue() > 0)
                         .toList();
         if (points.isEmpty()) {
             return;
         }
-        String step = duration(number(answer, "StepSeconds"));
+        String step = duration((double) answer.stepSeconds());
         lines.add("");
         lines.add(heading(step + " from", NAME_WIDTH) + "  no answer");
-        for (Json point : points) {
-            double all = number(point, "SilentSeconds");
-            double some = number(point, "PartlySilentSeconds");
+        for (Point point : points) {
+            double all = point.silentSeconds().doubleValue();
+            double some = point.partlySilentSeconds().doubleValue();
             List<String> silent = new ArrayList<>();
             if (all > 0) {
                 silent.add(duration(all) + " from any router");
@@ -127,13 +135,17 @@ public final class AvailabilityTable {
             if (some > all) {
                 silent.add(duration(some - all) + " from some");
             }
-            String row = row(time(point, "Time"), NAME_WIDTH, point);
+            String row =
+                    row(
+                            Instant.ofEpochSecond(point.time()).toString(),
+                            NAME_WIDTH,
+                            point.tallies());
             lines.add((row + "  " + String.join(", ", silent)).stripTrailing());
         }
     }
 
     private void addSubjects(String title) {
-        List<Json> subjects = answer.member("Subjects").list();
+        List<MeasuredSubject> subjects = answer.subjects();
         if (subjects.isEmpty()) {
             return;
         }
@@ -141,35 +153,34 @@ public final class AvailabilityTable {
         int nameWidth = Math.max(width, NAME_WIDTH);
         lines.add("");
         lines.add(heading(title, nameWidth));
-        subjects.forEach(subject -> lines.add(row(nameOf(subject), nameWidth, subject)));
+        subjects.forEach(subject -> lines.add(row(nameOf(subject), nameWidth, subject.tallies())));
     }
 
-    private static String nameOf(Json subject) {
-        return (subject.member("Account").text() + " " + subject.member("Name").text()).strip();
+    private static String nameOf(MeasuredSubject subject) {
+        return (subject.account() + " " + subject.name()).strip();
     }
 
     private void addSilences() {
         int before = lines.size();
-        addSilences("any router", answer);
-        for (Json node : answer.member("Nodes").list()) {
-            addSilences("node " + node.member("Name").text(), node);
+        addSilences("any router", answer.silences());
+        for (MeasuredNode node : answer.nodes()) {
+            addSilences("node " + node.asked().name(), node.silences());
         }
         if (lines.size() > before) {
             lines.add(before, "");
         }
     }
 
-    private void addSilences(String who, Json holder) {
-        List<Json> all = holder.member("Silences").list();
+    private void addSilences(String who, List<Silence> all) {
         int first = Math.max(0, all.size() - SILENCES_MAX);
         if (first > 0) {
             lines.add(
                     "no answer from %s %d times before these; --json lists them"
                             .formatted(who, first));
         }
-        for (Json silence : all.subList(first, all.size())) {
+        for (Silence silence : all.subList(first, all.size())) {
             String cause =
-                    switch (silence.member("Cause").text()) {
+                    switch (silence.cause().orElse("")) {
                         case "STOPPED" -> ": it was stopped";
                         case "DIED" -> ": it was killed, or its machine failed";
                         case "FROZEN" -> ": it was frozen";
@@ -177,10 +188,14 @@ public final class AvailabilityTable {
                         case "UNHEARD" -> " so far: the others do not hear it";
                         default -> "";
                     };
-            double seconds = number(silence, "To") - number(silence, "From");
+            double seconds = silence.to().doubleValue() - silence.from().doubleValue();
             lines.add(
                     "no answer from %s at %s for %s%s"
-                            .formatted(who, time(silence, "From"), duration(seconds), cause));
+                            .formatted(
+                                    who,
+                                    Instant.ofEpochSecond(silence.from().longValue()),
+                                    duration(seconds),
+                                    cause));
         }
     }
 
@@ -190,34 +205,35 @@ public final class AvailabilityTable {
                 + TALLY.formatted("writes", "failed", "succeeded", "p99 ms");
     }
 
-    private static String row(String name, int width, Json holder) {
-        return padded(name, width) + cells(holder.member("Reads")) + cells(holder.member("Writes"));
+    private static String row(String name, int width, Tallies tallies) {
+        return padded(name, width) + cells(tallies.reads()) + cells(tallies.writes());
     }
 
     private static String padded(String text, int width) {
         return text + " ".repeat(Math.max(0, width - text.length()));
     }
 
-    private static String cells(Json tally) {
-        return requests(tally) == 0
-                ? TALLY.formatted(0, "-", "-", "-")
-                : TALLY.formatted(
-                        requests(tally),
-                        tally.member("Failed").text(),
-                        percent(tally),
-                        millis(tally, "P99Millis"));
+    private static String cells(Tally tally) {
+        return tally.quality()
+                .map(quality ->
+                        TALLY.formatted(
+                                tally.requests(),
+                                tally.failed(),
+                                percent(quality),
+                                millis(quality.p99Millis())))
+                .orElse(TALLY.formatted(0, "-", "-", "-"));
     }
 
     /** Rounds down, so that a single failure never reads as 100 %. */
-    private static String percent(Json tally) {
-        return new BigDecimal(tally.member("Availability").text())
+    private static String percent(Quality quality) {
+        return BigDecimal.valueOf(quality.availability())
                         .movePointRight(2)
                         .setScale(PERCENT_DIGITS, RoundingMode.DOWN)
                 + " %";
     }
 
-    private static String millis(Json tally, String member) {
-        return String.format(Locale.ROOT, "%.1f", number(tally, member));
+    private static String millis(double millis) {
+        return String.format(Locale.ROOT, "%.1f", millis);
     }
 
     private static String duration(double seconds) {
@@ -232,19 +248,7 @@ public final class AvailabilityTable {
                         + (whole / 60 % 60 == 0 ? "" : " " + whole / 60 % 60 + " min");
     }
 
-    private static boolean hasRequests(Json holder) {
-        return requests(holder.member("Reads")) + requests(holder.member("Writes")) > 0;
-    }
-
-    private static long requests(Json tally) {
-        return (long) number(tally, "Requests");
-    }
-
-    static String time(Json holder, String member) {
-        return Instant.ofEpochSecond((long) number(holder, member)).toString();
-    }
-
-    private static double number(Json holder, String member) {
-        return Double.parseDouble(holder.member(member).text());
+    private static boolean hasRequests(Tallies tallies) {
+        return tallies.reads().requests() + tallies.writes().requests() > 0;
     }
 }

@@ -1,6 +1,10 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.JobCall.EntryState;
+import dev.stator.model.admin.JobCall.PlanEntry;
+import dev.stator.model.admin.JobCall.PlanPage;
+import dev.stator.model.admin.JobCall.PlanSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,90 +23,44 @@ public final class ClusterPlan {
 
     private static final String ROW = "%-9s %-12s  %s";
 
-    private final Json head;
-    private final List<Json> entries = new ArrayList<>();
+    private final PlanSummary summary;
+    private final int total;
+    private final List<PlanEntry> entries = new ArrayList<>();
 
-    /** The state of a table or a backup. */
-    public enum State {
-        READY,
-        LEFT_OUT,
-        LOST,
-        TAKEN,
-        RUNNING,
-        FAILED,
-        DONE
+    public ClusterPlan(PlanPage first) {
+        summary = first.summary();
+        total = first.total();
+        add(first);
     }
 
-    /** A table or a backup of the old cluster. */
-    public record Entry(Json json) {
-        public String key() {
-            return json.member("Key").text();
-        }
-
-        public State state() {
-            return State.valueOf(json.member("State").text());
-        }
-
-        public boolean isBackup() {
-            return !json.member("Backup").text().isEmpty();
-        }
-
-        /** Returns whether the command restores it, or has done so. */
-        public boolean isRestorable() {
-            return switch (state()) {
-                case READY, RUNNING, FAILED, DONE -> true;
-                case LEFT_OUT, LOST, TAKEN -> false;
-            };
-        }
-
-        private Optional<Instant> latest() {
-            return Optional.of(json.member("Latest").text())
-                    .filter(text -> !text.isEmpty())
-                    .map(Instant::parse);
-        }
-
-        public String forPeople() {
-            String table = json.member("Table").text();
-            String detail = json.member("Detail").text();
-            String what =
-                    isBackup()
-                            ? "backup %s of %s%s"
-                                    .formatted(
-                                            json.member("Backup").text(),
-                                            table,
-                                            latest().map(time -> ", " + time).orElse(""))
-                            : "table " + table;
-            return plain(
-                    ROW.formatted(
-                            state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                            json.member("Account").text(),
-                            what + (detail.isEmpty() ? "" : ": " + detail)));
-        }
-    }
-
-    public ClusterPlan(Json firstPage) {
-        head = firstPage;
-        add(firstPage);
-    }
-
-    public void add(Json page) {
-        entries.addAll(page.member("Entries").list());
+    public void add(PlanPage page) {
+        entries.addAll(page.entries());
     }
 
     /** Returns the number of the first entry that the pages lack. */
     public OptionalInt next() {
-        return entries.size() < Integer.parseInt(text("Total"))
-                ? OptionalInt.of(entries.size())
-                : OptionalInt.empty();
+        return entries.size() < total ? OptionalInt.of(entries.size()) : OptionalInt.empty();
     }
 
-    public List<Entry> entries() {
-        return entries.stream().map(Entry::new).toList();
+    public PlanSummary summary() {
+        return summary;
     }
 
-    /** Returns a member of the answer, such as Cluster or RestoreTime. */
-    public String text(String member) {
-        return head.member(member).text();
+    public List<PlanEntry> entries() {
+        return entries;
+    }
+
+    public static String line(PlanEntry entry) {
+        String moment = entry.latest().map(time -> ", " + time).orElse("");
+        String what =
+                entry.backup()
+                        .map(name -> "backup %s of %s%s".formatted(name, entry.table(), moment))
+                        .orElse("table " + entry.table());
+        return plain(
+                ROW.formatted(
+                        entry.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        entry.account(),
+                        what + (entry.detail().isEmpty() ? "" : ": " + entry.detail())));
     }
 
     /** Returns a text that cannot steer a terminal. */
@@ -118,45 +76,45 @@ public final class ClusterPlan {
     public boolean losesMore(boolean isMomentGiven) {
         return entries().stream()
                         .anyMatch(entry ->
-                                entry.state() == State.LOST || entry.state() == State.TAKEN)
-                || (!isMomentGiven
-                        && (isBehind(moment()) || !head.member("Damage").list().isEmpty()));
+                                entry.state() == EntryState.LOST
+                                        || entry.state() == EntryState.TAKEN)
+                || (!isMomentGiven && (isBehind(moment()) || !summary.damage().isEmpty()));
     }
 
     private Instant moment() {
-        return Instant.parse(text("RestoreTime"));
+        return summary.restoreTime();
     }
 
     private boolean isBehind(Instant time) {
-        return time.plus(LAG_MAX).isBefore(Instant.parse(text("LastWritten")));
+        return time.plus(LAG_MAX).isBefore(summary.lastWritten());
     }
 
     public String forPeople(boolean isMomentGiven) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "archive   %s, cluster %s, last written %s"
-                        .formatted(text("From"), text("Cluster"), text("LastWritten")));
+                        .formatted(summary.from(), summary.cluster(), summary.lastWritten()));
         lines.add(
                 "moment    "
                         + moment()
                         + (isMomentGiven ? ", as given" : ", the latest that is whole"));
         lines.add(
                 "lost      every change after that moment, the records of streams, and client request tokens");
-        head.member("Damage").list().forEach(damage -> lines.add("damage    " + damage.text()));
-        head.member("Notes").list().forEach(note -> lines.add("note      " + note.text()));
+        summary.damage().forEach(damage -> lines.add("damage    " + damage));
+        summary.notes().forEach(note -> lines.add("note      " + note));
         if (!isMomentGiven) {
             laterMoment().ifPresent(advice -> lines.add("note      " + advice));
         }
         lines.replaceAll(ClusterPlan::plain);
         lines.add("");
         lines.add(ROW.formatted("state", "account", "what"));
-        entries().forEach(entry -> lines.add(entry.forPeople()));
+        entries().forEach(entry -> lines.add(line(entry)));
         return String.join(System.lineSeparator(), lines);
     }
 
     /** Names the tables that hold the moment back, if the others reach much further. */
     private Optional<String> laterMoment() {
-        List<Entry> tables =
+        List<PlanEntry> tables =
                 entries().stream()
                         .filter(entry -> !entry.isBackup() && entry.latest().isPresent())
                         .toList();
@@ -166,14 +124,14 @@ public final class ClusterPlan {
                         .max(Comparator.naturalOrder())
                         .orElse(moment());
         Instant recent = furthest.minus(LAG_MAX);
-        Map<Boolean, List<Entry>> behind =
+        Map<Boolean, List<PlanEntry>> behind =
                 tables.stream()
                         .collect(
                                 Collectors.partitioningBy(
                                         entry -> entry.latest().orElseThrow().isBefore(recent)));
         String names =
                 behind.getOrDefault(true, List.of()).stream()
-                        .map(Entry::key)
+                        .map(PlanEntry::key)
                         .collect(Collectors.joining(", "));
         return behind.getOrDefault(false, List.of()).stream()
                 .flatMap(entry -> entry.latest().stream())
@@ -186,15 +144,6 @@ public final class ClusterPlan {
 
     /** Returns all pages as one. */
     public String asJson() {
-        List<Json.Member> members = new ArrayList<>();
-        for (Json.Member member : ((Json.Obj) head).members()) {
-            members.add(
-                    member.name().equals("Entries")
-                            ? new Json.Member("Entries", new Json.Arr(entries))
-                            : member);
-        }
-        StringBuilder text = new StringBuilder();
-        new Json.Obj(members).write(text);
-        return text.toString();
+        return OperatorCallJson.write(new PlanPage(summary, total, entries)).written();
     }
 }

@@ -1,18 +1,15 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.NodeCall.Events;
 import java.util.stream.Collectors;
 
 /** The answer of ListEvents, for people to read: a line for each event. */
 public final class EventLines {
     private EventLines() {}
 
-    /**
-     * @param json an object with the member Events, a list of objects
-     */
-    public static String of(String json) {
-        return Json.parse(json).member("Events").list().stream()
-                .map(event -> event.member("Time").text() + "  " + event.member("Event").text())
+    public static String of(Events answer) {
+        return answer.events().stream()
+                .map(event -> event.time() + "  " + event.event())
                 .collect(Collectors.joining(System.lineSeparator()));
     }
 }

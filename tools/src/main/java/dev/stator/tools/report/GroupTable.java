@@ -1,5 +1,9 @@
 package dev.stator.tools.report;
 
+import dev.stator.model.admin.GroupCall.Group;
+import dev.stator.model.admin.GroupCall.Groups;
+import dev.stator.model.admin.GroupCall.Replica;
+import dev.stator.model.admin.GroupCall.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,14 +15,14 @@ public final class GroupTable {
 
     private GroupTable() {}
 
-    public static String of(String json) {
+    public static String of(Groups page) {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("group", "table", "leader", "members"));
-        for (GroupPage.Group group : GroupPage.of(json).groups()) {
+        for (Group group : page.groups()) {
             lines.add(
                     ROW.formatted(
-                            group.id(),
-                            group.table(),
+                            group.group(),
+                            nameOf(group.table()),
                             group.leader().isEmpty() ? "(none)" : group.leader(),
                             group.members().stream()
                                     .map(GroupTable::described)
@@ -27,14 +31,19 @@ public final class GroupTable {
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String described(GroupPage.Replica member) {
+    /** Returns the name of a group's table; the system group has none. */
+    static String nameOf(String table) {
+        return table.isEmpty() ? "(metadata)" : table;
+    }
+
+    private static String described(Replica member) {
         List<String> remarks = new ArrayList<>();
         if (!member.role().equals("STORAGE")) {
             remarks.add(member.role().toLowerCase(Locale.ROOT));
         }
-        boolean isFlawed = !member.state().isEmpty() && !member.state().equals("OK");
+        boolean isFlawed = member.state().isPresent() && !member.is(ReplicaState.OK);
         if (isFlawed) {
-            remarks.add(member.state().toLowerCase(Locale.ROOT));
+            remarks.add(member.state().orElseThrow().name().toLowerCase(Locale.ROOT));
         }
         // One entry is the least that the server says of a member that does not follow the log.
         boolean showsLag = member.missingEntries() > (isFlawed ? 1 : 0);

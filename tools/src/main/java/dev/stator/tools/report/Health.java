@@ -1,6 +1,16 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.GroupCall.Group;
+import dev.stator.model.admin.GroupCall.Replica;
+import dev.stator.model.admin.GroupCall.ReplicaState;
+import dev.stator.model.admin.NodeCall.CountedReplicas;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.Nodes;
+import dev.stator.model.admin.ScrubCall.Difference;
+import dev.stator.model.admin.ScrubCall.ScrubStatus;
+import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
+import dev.stator.model.admin.ScrubCall.ScrubbedNode;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -68,20 +78,18 @@ public final class Health {
         UNKNOWN
     }
 
-    private Health(NodePage nodes) {
+    private Health(Nodes nodes) {
         nodes.nodes().stream()
-                .filter(node -> !node.answers())
+                .filter(node -> !node.isAnswering())
                 .forEach(node -> unanswering.add(node.name()));
     }
 
-    /**
-     * Begins with the nodes that the control plane has listed; all pages of groups are to follow.
-     */
-    public static Health of(NodePage nodes) {
+    /** Begins with the nodes that the control plane has listed; all groups are to follow. */
+    public static Health of(Nodes nodes) {
         Health health = new Health(nodes);
-        List<NodePage.Node> memDs =
+        List<ListedNode> memDs =
                 nodes.nodes().stream().filter(node -> node.roles().contains("memds")).toList();
-        if (!memDs.isEmpty() && memDs.stream().noneMatch(NodePage.Node::answers)) {
+        if (!memDs.isEmpty() && memDs.stream().noneMatch(ListedNode::isAnswering)) {
             health.note(Kind.NO_MEMDS, "", "routers cannot find tables");
         }
         return health;
@@ -90,23 +98,27 @@ public final class Health {
     /**
      * Returns what can be said from the view of one node, where the control plane does not answer.
      */
-    public static Health withoutQuorum(NodePage heard) {
+    public static Health withoutQuorum(Nodes heard) {
         Health health = new Health(heard);
-        health.note(Kind.NO_QUORUM, "", heard.heardBy().isPresent() ? heard.hearing() : "");
-        for (NodePage.Node node : heard.nodes()) {
-            long damaged = node.number("DamagedReplicas");
-            long incomplete = node.number("Replicas") - node.number("WholeReplicas") - damaged;
-            if (!node.answers()) {
+        health.note(Kind.NO_QUORUM, "", NodeTable.hearing(heard).orElse(""));
+        for (ListedNode node : heard.nodes()) {
+            if (!node.isAnswering()) {
                 health.note(Kind.AWAY, node.name(), "");
             }
-            if (damaged > 0) {
-                health.note(Kind.DAMAGED, node.name(), Problem.counted(damaged, "partition"));
-            }
-            if (node.toldItsReplicas() && incomplete > 0) {
-                health.note(Kind.INCOMPLETE, node.name(), Problem.counted(incomplete, "partition"));
-            }
+            node.counted().ifPresent(counted -> health.add(node, counted));
         }
         return health;
+    }
+
+    private void add(ListedNode node, CountedReplicas counted) {
+        long damaged = counted.damagedReplicas();
+        long incomplete = node.replicas() - counted.wholeReplicas() - damaged;
+        if (damaged > 0) {
+            note(Kind.DAMAGED, node.name(), Problem.counted(damaged, "partition"));
+        }
+        if (incomplete > 0) {
+            note(Kind.INCOMPLETE, node.name(), Problem.counted(incomplete, "partition"));
+        }
     }
 
     private Problem note(Kind kind, String node, String detail) {
@@ -114,14 +126,10 @@ public final class Health {
                 new Cause(kind, node), _ -> new Problem(kind, node, detail));
     }
 
-    public void add(GroupPage page) {
-        page.groups().forEach(this::add);
-    }
-
-    private void add(GroupPage.Group group) {
+    public void add(Group group) {
         partitions++;
         if (group.leader().isEmpty()) {
-            note(Kind.NO_LEADER, "", "").add(group);
+            note(Kind.NO_LEADER, "", "").add(group.group(), group.table());
         }
         List<Optional<Kind>> flaws =
                 group.members().stream()
@@ -131,14 +139,14 @@ public final class Health {
         int whole = (int) flaws.stream().filter(Optional::isEmpty).count();
         int unknown = (int) flaws.stream().filter(Optional.of(Kind.UNKNOWN)::equals).count();
         if (whole + unknown < REPLICAS) {
-            note(SHORTAGES.get(whole + unknown), "", "").add(group);
+            note(SHORTAGES.get(whole + unknown), "", "").add(group.group(), group.table());
         }
         if (whole < REPLICAS) {
-            for (GroupPage.Replica member : group.members()) {
+            for (Replica member : group.members()) {
                 flaw(member)
                         .ifPresent(kind -> {
                             Problem cause = note(kind, member.node(), "");
-                            cause.add(group);
+                            cause.add(group.group(), group.table());
                             flawed.add(cause);
                         });
             }
@@ -149,27 +157,27 @@ public final class Health {
         isScrubbed = scrubs.isOn();
         for (ScrubbedGroup group : scrubs.groups()) {
             findings += group.findings().size();
-            if (group.wasVerified()) {
-                oldestSeconds =
-                        OptionalLong.of(Math.max(oldestSeconds.orElse(0), group.ageSeconds()));
+            Optional<ScrubStatus> status = group.status();
+            status.filter(told -> told.verified().isPresent())
+                    .ifPresent(told ->
+                            oldestSeconds =
+                                    OptionalLong.of(
+                                            Math.max(oldestSeconds.orElse(0), told.ageSeconds())));
+            if (group.findings().stream().anyMatch(Difference::open)) {
+                note(Kind.SCRUB_FINDING, "", "").add(group.group(), group.table());
             }
-            if (group.hasOpenFinding()) {
-                note(Kind.SCRUB_FINDING, "", "").add(group.id(), group.table());
-            }
-            if (group.isOverdue()) {
-                note(Kind.SCRUB_OVERDUE, "", "").add(group.id(), group.table());
+            if (status.filter(ScrubStatus::overdue).isPresent()) {
+                note(Kind.SCRUB_OVERDUE, "", "").add(group.group(), group.table());
             }
         }
-        for (Json node : scrubs.nodes()) {
-            List<String> damaged = ScrubbedGroup.texts(node, "DamagedFiles");
-            if (!damaged.isEmpty()) {
-                note(Kind.DAMAGED_FILES, node.member("Node").text(), String.join(", ", damaged));
+        for (ScrubbedNode node : scrubs.nodes()) {
+            if (!node.damagedFiles().isEmpty()) {
+                note(Kind.DAMAGED_FILES, node.node(), String.join(", ", node.damagedFiles()));
             }
         }
     }
 
-    /** Adds the answer of DescribeArchive. */
-    public void addArchive(String answer) {
+    public void addArchive(Archive answer) {
         ArchiveHealth told = new ArchiveHealth(answer);
         archive = Optional.of(told);
         told.problems().forEach(each -> problems.put(new Cause(each.kind(), each.node()), each));
@@ -184,22 +192,23 @@ public final class Health {
                 oldestSeconds.isEmpty()
                         ? ""
                         : "oldest verification %s ago, "
-                                .formatted(ScrubbedGroup.age(oldestSeconds.getAsLong()));
+                                .formatted(ScrubLines.age(oldestSeconds.getAsLong()));
         return "; scrub: "
                 + oldest
                 + (findings == 0 ? "no findings" : Problem.counted(findings, "closed finding"));
     }
 
-    private Optional<Kind> flaw(GroupPage.Replica member) {
-        return switch (member.state()) {
-            case "OK" ->
-                    member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
-            case "BEHIND", "INCOMPLETE", "MISSING", "DAMAGED", "STOPPED", "AWAY" ->
-                    Optional.of(Kind.valueOf(member.state()));
-            case "" ->
-                    Optional.of(
-                            unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
-            default -> Optional.of(flawByReport(member));
+    private Optional<Kind> flaw(Replica member) {
+        if (member.state().isEmpty()) {
+            return Optional.of(
+                    unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
+        }
+        ReplicaState state = member.state().get();
+        return switch (state) {
+            case OK -> member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
+            case BEHIND, INCOMPLETE, MISSING, DAMAGED, STOPPED, AWAY ->
+                    Optional.of(Kind.valueOf(state.name()));
+            case UNKNOWN -> Optional.of(flawByReport(member));
         };
     }
 
@@ -207,7 +216,7 @@ public final class Health {
      * Below feature level 9 there are only reports, which can show a flaw but not that there is
      * none.
      */
-    private static Kind flawByReport(GroupPage.Replica member) {
+    private static Kind flawByReport(Replica member) {
         return member.missingEntries() > ENTRIES_UNDER_WAY_MAX ? Kind.BEHIND : Kind.UNKNOWN;
     }
 

@@ -1,11 +1,15 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall.Capacity;
+import dev.stator.model.admin.CapacityCall.CountedNode;
+import dev.stator.model.admin.CapacityCall.HotKey;
+import dev.stator.model.admin.CapacityCall.Resource;
+import dev.stator.model.admin.CapacityCall.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The answer of DescribeCapacity, for people to read. */
 public final class HotTable {
@@ -21,15 +25,14 @@ public final class HotTable {
         this.seconds = seconds;
     }
 
-    public static String of(String json) {
-        Json answer = Json.parse(json);
-        HotTable table = new HotTable(number(answer, "Seconds"));
+    public static String of(Capacity answer) {
+        HotTable table = new HotTable(answer.seconds());
         table.add(answer);
         return String.join(System.lineSeparator(), table.lines);
     }
 
-    private void add(Json answer) {
-        List<Json> resources = answer.member("Resources").list();
+    private void add(Capacity answer) {
+        List<Resource> resources = answer.resources();
         if (resources.isEmpty()) {
             lines.add(format("no table was read or written in the last %.0f s", seconds));
         } else {
@@ -46,72 +49,75 @@ public final class HotTable {
                             "burst left",
                             "limit"));
         }
-        for (Json resource : resources) {
-            addUnits(resource, "read", resource.member("Reads"));
-            addUnits(resource, "write", resource.member("Writes"));
+        for (Resource resource : resources) {
+            addUnits(resource, "read", resource.reads());
+            addUnits(resource, "write", resource.writes());
         }
-        if (answer.member("More").text().equals("true")) {
+        if (answer.more()) {
             lines.add("there are more; see --limit");
         }
         resources.forEach(this::addKeys);
         if (!resources.isEmpty()
-                && resources.stream().allMatch(each -> each.member("Insights").text().isEmpty())) {
+                && resources.stream().allMatch(each -> each.insights().isEmpty())) {
             lines.add("");
             lines.add("no keys are counted; to count those of a table:");
             lines.add(
                     "  aws dynamodb update-contributor-insights --table-name NAME --contributor-insights-action ENABLE");
         }
-        for (Json node : answer.member("Nodes").list()) {
-            if (!node.member("Answered").text().equals("true")) {
+        for (CountedNode node : answer.nodes()) {
+            if (!node.answered()) {
                 lines.add(
                         "node "
-                                + node.member("Name").text()
+                                + node.name()
                                 + " does not answer: the requests of its routers are missing");
             }
         }
     }
 
-    private void addUnits(Json resource, String access, Json units) {
-        double consumed = number(units, "ConsumedUnits");
-        double throttled = number(units, "ThrottledUnits");
+    private void addUnits(Resource resource, String access, Usage units) {
+        double consumed = units.consumedUnits();
+        double throttled = units.throttledUnits();
         if (consumed + throttled == 0) {
             return;
         }
-        List<Json.Member> limits =
-                units.member("Throttles") instanceof Json.Obj(var members) ? members : List.of();
+
         lines.add(
                 format(
                                 ROW,
-                                resource.member("Account").text(),
+                                resource.account(),
                                 name(resource),
                                 access,
                                 rate(consumed),
-                                orDash(units.member("ProvisionedUnits").text()),
+                                orDash(units.provisionedUnits()),
                                 rate(throttled),
-                                orDash(units.member("BurstUnits").text()),
-                                limits.stream()
-                                        .map(Json.Member::name)
-                                        .collect(Collectors.joining(", ")))
+                                orDash(units.burstUnits()),
+                                String.join(", ", units.throttles().keySet()))
                         .stripTrailing());
     }
 
-    private void addKeys(Json resource) {
+    private void addKeys(Resource resource) {
         addRanking(
                 resource,
-                "AccessedKeys",
+                resource.accessedKeys(),
                 "most accessed partition keys",
                 "read units + 3 x write units");
         addRanking(
-                resource, "AccessedItems", "most accessed items", "read units + 3 x write units");
-        addRanking(resource, "ThrottledKeys", "most throttled partition keys", "throttled calls");
-        addRanking(resource, "ThrottledItems", "most throttled items", "throttled calls");
-        if (resource.member("KeysLeftOut").text().equals("true")) {
+                resource,
+                resource.accessedItems(),
+                "most accessed items",
+                "read units + 3 x write units");
+        addRanking(
+                resource,
+                resource.throttledKeys(),
+                "most throttled partition keys",
+                "throttled calls");
+        addRanking(resource, resource.throttledItems(), "most throttled items", "throttled calls");
+        if (resource.keysLeftOut()) {
             lines.add("the keys of " + name(resource) + " are left out");
         }
     }
 
-    private void addRanking(Json resource, String member, String title, String unit) {
-        List<Json> keys = resource.member(member).list();
+    private void addRanking(Resource resource, List<HotKey> keys, String title, String unit) {
         if (keys.isEmpty()) {
             return;
         }
@@ -119,20 +125,13 @@ public final class HotTable {
         lines.add(
                 format(
                         "%s of %s, account %s (%s)",
-                        title, name(resource), resource.member("Account").text(), unit));
-        for (Json key : keys) {
-            double error = number(key, "Error");
+                        title, name(resource), resource.account(), unit));
+        for (HotKey key : keys) {
+            double error = key.error();
             String count =
-                    amount(number(key, "Count"))
-                            + (error > 0 ? " to " + amount(number(key, "Count") + error) : "");
-            String sortKey =
-                    key.member("SortKey") instanceof Json.Text(String text)
-                            ? "  " + quoted(text)
-                            : "";
-            lines.add(
-                    format(
-                            "%18s  %s%s",
-                            count, quoted(key.member("PartitionKey").text()), sortKey));
+                    amount(key.count()) + (error > 0 ? " to " + amount(key.count() + error) : "");
+            String sortKey = key.sortKey().map(text -> "  " + quoted(text)).orElse("");
+            lines.add(format("%18s  %s%s", count, quoted(key.partitionKey()), sortKey));
         }
     }
 
@@ -145,9 +144,8 @@ public final class HotTable {
                 + '"';
     }
 
-    private static String name(Json resource) {
-        String index = resource.member("Index").text();
-        return resource.member("Table").text() + (index.isEmpty() ? "" : "/" + index);
+    private static String name(Resource resource) {
+        return resource.table() + resource.index().map(index -> "/" + index).orElse("");
     }
 
     private String rate(double units) {
@@ -158,12 +156,8 @@ public final class HotTable {
         return format(count == Math.rint(count) ? "%.0f" : "%.1f", count);
     }
 
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
-    }
-
-    private static double number(Json object, String member) {
-        return Double.parseDouble(object.member(member).text());
+    private static String orDash(Optional<Long> number) {
+        return number.map(String::valueOf).orElse("-");
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.

@@ -1,28 +1,16 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.JobCall.Job;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The answer of ListJobs, for people to read: a line for each job. */
-public final class JobTable {
+public record JobTable(List<Job> jobs) {
     private static final String ROW = "%-6s %-9s %-20s %5s %12s %10s  %s";
     private static final double MIB = 1 << 20;
-
-    private final List<Json> jobs;
-
-    private JobTable(List<Json> jobs) {
-        this.jobs = jobs;
-    }
-
-    /**
-     * @param json an object with the member Jobs, a list of objects
-     */
-    public static JobTable of(String json) {
-        return new JobTable(Json.parse(json).member("Jobs").list());
-    }
 
     /**
      * Returns the latest job that restores a table of this name, in this account if one is given.
@@ -30,33 +18,26 @@ public final class JobTable {
     public JobTable restoring(String target, Optional<String> account) {
         return new JobTable(
                 jobs.reversed().stream()
-                        .filter(job -> target.equals(job.member("Target").text()))
-                        .filter(job ->
-                                account.isEmpty()
-                                        || account.get().equals(job.member("Account").text()))
+                        .filter(job -> target.equals(job.target()))
+                        .filter(job -> account.stream().allMatch(job.account()::equals))
                         .limit(1)
                         .toList());
     }
 
     /** Returns whether there are jobs, and all have ended. */
     public boolean haveEnded() {
-        return !jobs.isEmpty() && jobs.stream().allMatch(job -> job.member("Ended").isPresent());
+        return !jobs.isEmpty() && jobs.stream().allMatch(job -> job.ended().isPresent());
     }
 
     /** Returns whether a job has failed or was cancelled. */
     public boolean hasFailure() {
         return jobs.stream()
-                .anyMatch(job ->
-                        job.member("Ended").isPresent()
-                                && !"DONE".equals(job.member("State").text()));
+                .anyMatch(job -> job.ended().isPresent() && !job.state().equals("DONE"));
     }
 
     /** Returns a line for each job that has not ended. */
     public List<String> unfinished() {
-        return jobs.stream()
-                .filter(job -> !job.member("Ended").isPresent())
-                .map(JobTable::row)
-                .toList();
+        return jobs.stream().filter(job -> job.ended().isEmpty()).map(JobTable::row).toList();
     }
 
     public String forPeople() {
@@ -66,35 +47,27 @@ public final class JobTable {
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String row(Json job) {
-        String detail = job.member("Detail").text();
+    private static String row(Job job) {
         return ROW.formatted(
-                job.member("Job").text(),
-                job.member("State").text().toLowerCase(Locale.ROOT),
-                job.member("Started").text().replaceFirst("\\.\\d+", ""),
-                job.member("Percent").isPresent() ? job.member("Percent").text() + "%" : "-",
-                job.member("Items").text(),
-                String.format(Locale.ROOT, "%.1f", job.member("Bytes").number() / MIB),
-                subject(job) + (detail.isEmpty() ? "" : ": " + detail));
+                job.job(),
+                job.state().toLowerCase(Locale.ROOT),
+                job.started().truncatedTo(ChronoUnit.SECONDS),
+                job.percent().map(percent -> percent + "%").orElse("-"),
+                job.items(),
+                String.format(Locale.ROOT, "%.1f", job.bytes() / MIB),
+                subject(job) + (job.detail().isEmpty() ? "" : ": " + job.detail()));
     }
 
-    private static String subject(Json job) {
-        String kind = job.member("Kind").text().toLowerCase(Locale.ROOT);
-        if (kind.equals("export") || kind.equals("import")) {
-            String errors =
-                    job.member("Errors").isPresent()
-                            ? " (" + job.member("Errors").text() + " not imported)"
-                            : "";
-            return "%s %s to %s%s"
-                    .formatted(
-                            kind, job.member("Source").text(), job.member("Target").text(), errors);
-        }
-        return kind.equals("restore")
-                ? "restore %s to %s as %s"
-                        .formatted(
-                                job.member("Source").text(),
-                                job.member("RestoreTime").text(),
-                                job.member("Target").text())
-                : kind;
+    private static String subject(Job job) {
+        String errors = job.errors().map(count -> " (" + count + " not imported)").orElse("");
+        return job.restoreTime()
+                .map(time -> "restore %s to %s as %s".formatted(job.source(), time, job.target()))
+                .orElse(
+                        "%s %s to %s%s"
+                                .formatted(
+                                        job.kind().toLowerCase(Locale.ROOT),
+                                        job.source(),
+                                        job.target(),
+                                        errors));
     }
 }

@@ -1,50 +1,53 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.ArchiveState;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.Losses;
 import dev.stator.tools.report.Problem.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /** The losses in an answer of DescribeArchive. */
-public final class LossTable {
-    private final Json archive;
+public record LossTable(Losses losses, boolean isArchiveOpen) {
+    /** A server of an earlier release does not look for losses, and so has none to show. */
+    static final LossTable NONE = new LossTable(new Losses(0, 0, 0, List.of()), false);
 
-    LossTable(Json archive) {
-        this.archive = archive;
-    }
-
-    public static LossTable of(String answer) {
-        return new LossTable(Json.parse(answer));
+    public static LossTable of(Archive archive) {
+        return archive.losses()
+                .map(losses -> new LossTable(losses, archive.state() == ArchiveState.OPEN))
+                .orElse(NONE);
     }
 
     /** Counts the lost backups and windows, also those that are not listed. */
     public long count() {
-        return number("LostBackups") + number("LostWindows");
+        return losses.lostBackups() + losses.lostWindows();
     }
 
     /** Returns the details of the listed losses that can be accepted, by their identifiers. */
     public SequencedMap<String, String> acceptable() {
         SequencedMap<String, String> details = new LinkedHashMap<>();
-        lost().forEach(loss -> details.put(text(loss, "Id"), text(loss, "Detail")));
+        lost().forEach(loss -> details.put(loss.id(), loss.detail()));
         return details;
     }
 
     /** Returns whether the archive is read, and no longer has this loss. */
     public boolean isWithout(String id) {
-        return text(archive, "State").equals("OPEN") && !acceptable().containsKey(id);
+        return isArchiveOpen && !acceptable().containsKey(id);
     }
 
     long countOf(String table) {
-        return lost().filter(loss -> text(loss, "Table").equals(table)).count();
+        return lost().filter(loss -> loss.table().equals(Optional.of(table))).count();
     }
 
     List<Problem> problems() {
         return Stream.concat(
-                        problem(Kind.BACKUP_LOST, "BACKUP", number("LostBackups")),
-                        problem(Kind.WINDOW_LOST, "WINDOW", number("LostWindows")))
+                        problem(Kind.BACKUP_LOST, "BACKUP", losses.lostBackups()),
+                        problem(Kind.WINDOW_LOST, "WINDOW", losses.lostWindows()))
                 .toList();
     }
 
@@ -54,15 +57,14 @@ public final class LossTable {
 
     /** Returns the part of a healthy cluster's line that names short backups. */
     String summary() {
-        long count = number("ShortBackups");
+        long count = losses.shortBackups();
         return count == 0 ? "" : "; short backups: " + first("SHORT_BACKUP", count);
     }
 
     private String first(String kind, long count) {
         return listed(kind)
                 .findFirst()
-                .map(loss ->
-                        text(loss, "Detail") + (count > 1 ? "; and " + (count - 1) + " more" : ""))
+                .map(loss -> loss.detail() + (count > 1 ? "; and " + (count - 1) + " more" : ""))
                 .orElse(Long.toString(count));
     }
 
@@ -77,26 +79,15 @@ public final class LossTable {
 
     /** Returns the lines of the losses, and then those of the short backups. */
     List<String> lines() {
-        return Stream.concat(
-                        lostLines().stream(),
-                        listed("SHORT_BACKUP").map(loss -> text(loss, "Detail")))
+        return Stream.concat(lostLines().stream(), listed("SHORT_BACKUP").map(Loss::detail))
                 .toList();
     }
 
-    private Stream<Json> lost() {
+    private Stream<Loss> lost() {
         return Stream.concat(listed("BACKUP"), listed("WINDOW"));
     }
 
-    private Stream<Json> listed(String kind) {
-        return archive.member("Losses").list().stream()
-                .filter(loss -> text(loss, "Kind").equals(kind));
-    }
-
-    private long number(String member) {
-        return ScrubbedGroup.number(archive, member);
-    }
-
-    private static String text(Json object, String member) {
-        return object.member(member).text();
+    private Stream<Loss> listed(String kind) {
+        return losses.losses().stream().filter(loss -> loss.kind().equals(kind));
     }
 }

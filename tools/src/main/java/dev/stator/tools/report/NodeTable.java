@@ -1,19 +1,22 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.NodeCall.CountedReplicas;
+import dev.stator.model.admin.NodeCall.Disk;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The answer of ListNodes, for people to read. */
 public final class NodeTable {
     private static final String ROW = "%-20s %-8s %-9s %9s %7s %7s  %-8s %17s %5s  %s";
-    private static final long GIB = 1L << 30;
+    private static final double GIB = 1L << 30;
 
     private NodeTable() {}
 
-    public static String of(String json) {
-        NodePage page = NodePage.of(json);
+    public static String of(Nodes page) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 ROW.formatted(
@@ -28,42 +31,63 @@ public final class NodeTable {
                         "load",
                         "roles"));
         page.nodes().forEach(node -> lines.add(row(node, page.heardBy().isPresent())));
-        for (NodePage.Node node : page.nodes()) {
-            if (node.number("DamagedReplicas") > 0) {
-                lines.add(
-                        "node %s has damaged or stopped replicas: %d"
-                                .formatted(node.name(), node.number("DamagedReplicas")));
-            }
+        for (ListedNode node : page.nodes()) {
+            node.counted()
+                    .map(CountedReplicas::damagedReplicas)
+                    .filter(damaged -> damaged > 0)
+                    .ifPresent(damaged ->
+                            lines.add(
+                                    "node %s has damaged or stopped replicas: %d"
+                                            .formatted(node.name(), damaged)));
         }
-        page.heardBy().ifPresent(_ -> lines.add(page.hearing()));
+        hearing(page).ifPresent(lines::add);
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String row(NodePage.Node node, boolean isAsHeard) {
-        Json fields = node.fields();
-        boolean isUncounted = isAsHeard && !node.toldItsReplicas();
+    /** Says in one clause whom the asked node hears, where the control plane was not asked. */
+    static Optional<String> hearing(Nodes page) {
+        return page.heardBy().map(self -> hearing(self, page.nodes()));
+    }
+
+    private static String hearing(String self, List<ListedNode> nodes) {
+        List<String> heard =
+                nodes.stream()
+                        .filter(node -> node.isAnswering() && !node.name().equals(self))
+                        .map(ListedNode::name)
+                        .toList();
+        List<String> unheard =
+                nodes.stream().filter(node -> !node.isAnswering()).map(ListedNode::name).toList();
+        return "node %s hears %s%s"
+                .formatted(
+                        self,
+                        heard.isEmpty() ? "no other node" : String.join(", ", heard),
+                        unheard.isEmpty()
+                                ? ""
+                                : "; it does not hear " + String.join(", ", unheard));
+    }
+
+    private static String row(ListedNode node, boolean isAsHeard) {
+        boolean isUncounted = isAsHeard && node.counted().isEmpty();
         return ROW.formatted(
                 node.name(),
-                node.text("Zone"),
-                node.text("State").toLowerCase(Locale.ROOT),
-                isUncounted ? "-" : node.text("Replicas"),
-                fields.member("WholeReplicas").textOr(node.answers() ? "-" : "away"),
-                isUncounted ? "-" : node.text("Leads"),
-                fields.member("Rack").textOr("-"),
-                free(node),
-                fields.member("LoadPercent").isPresent() ? node.text("LoadPercent") + "%" : "-",
+                node.zone(),
+                node.state().name().toLowerCase(Locale.ROOT),
+                isUncounted ? "-" : node.replicas(),
+                node.counted()
+                        .map(counted -> Long.toString(counted.wholeReplicas()))
+                        .orElse(node.isAnswering() ? "-" : "away"),
+                isUncounted ? "-" : node.leads(),
+                node.rack().orElse("-"),
+                node.disk().map(NodeTable::free).orElse("-"),
+                node.loadPercent().map(load -> load + "%").orElse("-"),
                 String.join(", ", node.roles()));
     }
 
-    private static String free(NodePage.Node node) {
-        double freeBytes = (double) node.number("FreeBytes");
-        double diskBytes = (double) node.number("DiskBytes");
-        return diskBytes == 0
-                ? "-"
-                : String.format(
-                        Locale.ROOT,
-                        "%.1f GiB (%d%%)",
-                        freeBytes / GIB,
-                        (int) (100 * freeBytes / diskBytes));
+    private static String free(Disk disk) {
+        return String.format(
+                Locale.ROOT,
+                "%.1f GiB (%d%%)",
+                disk.freeBytes() / GIB,
+                (int) (100.0 * disk.freeBytes() / disk.diskBytes()));
     }
 }

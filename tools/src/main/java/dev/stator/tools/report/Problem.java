@@ -72,13 +72,9 @@ final class Problem {
         return node;
     }
 
-    void add(GroupPage.Group group) {
-        add(group.id(), group.table());
-    }
-
     void add(String group, String table) {
         partitions++;
-        tables.add(table);
+        tables.add(GroupTable.nameOf(table));
         if (groups.size() < NAMED_MAX) {
             groups.add(group);
         }

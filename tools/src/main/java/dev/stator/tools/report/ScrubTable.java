@@ -1,6 +1,12 @@
 package dev.stator.tools.report;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ScrubCall.FileCheck;
+import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
+import dev.stator.model.admin.ScrubCall.ScrubbedNode;
+import dev.stator.model.admin.ScrubCall.Scrubs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,25 +18,21 @@ public final class ScrubTable {
     private static final String ROW = "%-8s %-30s %-18s %s";
 
     private final List<ScrubbedGroup> groups = new ArrayList<>();
-    private List<Json> nodes = List.of();
+    private List<ScrubbedNode> nodes = List.of();
     private Optional<ScrubbedArchive> archive = Optional.empty();
-    private LossTable losses = LossTable.of("{}");
+    private LossTable losses = LossTable.NONE;
     private long lost;
     private boolean isOn;
 
-    /** Adds a page, and returns the group behind which the next one begins. */
-    public Optional<String> add(String answer) {
-        Json page = Json.parse(answer);
-        page.member("Groups").list().forEach(group -> groups.add(new ScrubbedGroup(group)));
+    public void add(Scrubs page) {
+        groups.addAll(page.groups());
         if (nodes.isEmpty()) {
-            nodes = page.member("Nodes").list();
+            nodes = page.nodes();
         }
-        isOn |= ScrubbedGroup.isTrue(page, "On");
-        return Optional.of(page.member("LastGroup").text()).filter(last -> !last.isEmpty());
+        isOn |= page.on();
     }
 
-    /** Adds the answer of DescribeArchive. */
-    public void addArchive(String answer) {
+    public void addArchive(Archive answer) {
         archive = ScrubbedArchive.of(answer);
         losses = LossTable.of(answer);
         lost = losses.count();
@@ -41,9 +43,9 @@ public final class ScrubTable {
      * any are left.
      */
     public boolean keepOnly(String table) {
-        groups.removeIf(group -> !group.table().equals(table));
+        groups.removeIf(group -> !GroupTable.nameOf(group.table()).equals(table));
         nodes = List.of();
-        Set<String> kept = groups.stream().map(ScrubbedGroup::id).collect(Collectors.toSet());
+        Set<String> kept = groups.stream().map(ScrubbedGroup::group).collect(Collectors.toSet());
         archive = archive.map(all -> all.about(kept));
         lost = losses.countOf(table);
         return !groups.isEmpty();
@@ -58,7 +60,7 @@ public final class ScrubTable {
         return groups;
     }
 
-    List<Json> nodes() {
+    List<ScrubbedNode> nodes() {
         return nodes;
     }
 
@@ -75,11 +77,20 @@ public final class ScrubTable {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("group", "table", "verified", "against"));
         for (ScrubbedGroup group : groups) {
-            lines.add(ROW.formatted(group.id(), group.table(), group.verified(), group.against()));
-            group.findings().forEach(finding -> lines.add("  " + ScrubbedGroup.describe(finding)));
+            lines.add(
+                    ROW.formatted(
+                            group.group(),
+                            GroupTable.nameOf(group.table()),
+                            group.status().map(ScrubLines::verified).orElse("unknown"),
+                            ScrubLines.against(group)));
+            group.findings().forEach(finding -> lines.add("  " + ScrubLines.describe(finding)));
         }
         nodes.forEach(node ->
-                lines.add("files of %s: %s".formatted(node.member("Node").text(), files(node))));
+                lines.add(
+                        "files of %s: %s"
+                                .formatted(
+                                        node.node(),
+                                        node.files().map(ScrubTable::files).orElse("no answer"))));
         archive.ifPresent(told -> lines.addAll(told.forPeople()));
         lines.addAll(losses.lines());
         if (!isOn) {
@@ -88,18 +99,12 @@ public final class ScrubTable {
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String files(Json node) {
-        List<String> damaged = ScrubbedGroup.texts(node, "DamagedFiles");
-        String checked = node.member("Checked").text();
-        if (!ScrubbedGroup.isTrue(node, "Answers")) {
-            return "no answer";
-        } else if (checked.isEmpty()) {
-            return "not checked since its start";
-        }
-        return "checked %s, %s"
-                .formatted(
-                        checked,
-                        damaged.isEmpty() ? "sound" : "damaged: " + String.join(", ", damaged));
+    private static String files(FileCheck files) {
+        List<String> damaged = files.damagedFiles();
+        String result = damaged.isEmpty() ? "sound" : "damaged: " + String.join(", ", damaged);
+        return files.checked()
+                .map(time -> "checked %s, %s".formatted(time, result))
+                .orElse("not checked since its start");
     }
 
     /**
@@ -107,15 +112,11 @@ public final class ScrubTable {
      */
     public String asJson(List<Json.Member> first) {
         List<Json.Member> members = new ArrayList<>(first);
-        members.add(new Json.Member("On", new Json.Raw(Boolean.toString(isOn))));
-        members.add(
-                new Json.Member(
-                        "Groups", new Json.Arr(groups.stream().map(ScrubbedGroup::json).toList())));
-        members.add(new Json.Member("Nodes", new Json.Arr(nodes)));
+        members.addAll(
+                OperatorCallJson.write(new Scrubs(isOn, groups, nodes, Optional.empty()))
+                        .members());
         archive.ifPresent(told -> members.add(new Json.Member("Archive", told.asJson())));
         members.add(new Json.Member("Losses", new Json.Raw(Long.toString(lost))));
-        StringBuilder text = new StringBuilder();
-        new Json.Obj(members).write(text);
-        return text.toString();
+        return new Json.Obj(members).written();
     }
 }

@@ -1,6 +1,10 @@
 package dev.stator.tools.report;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ArchiveCall.ArchiveFinding;
+import dev.stator.model.admin.ArchiveCall.ArchiveState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,54 +12,43 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What an answer of DescribeArchive says of the check of the archive's objects. */
-record ScrubbedArchive(Json json, List<Json> findings) {
+record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
     /** The members of the answer that the scrub's JSON repeats. */
     private static final List<String> SHOWN = List.of("State", "Checked", "Checking", "Error");
 
     /** Returns empty if the cluster has no archive, or does not use it. */
-    static Optional<ScrubbedArchive> of(String answer) {
-        Json json = Json.parse(answer);
-        return Set.of("NONE", "UNUSED").contains(json.member("State").text())
-                ? Optional.empty()
-                : Optional.of(new ScrubbedArchive(json, json.member("Findings").list()));
+    static Optional<ScrubbedArchive> of(Archive archive) {
+        return switch (archive.state()) {
+            case NONE, UNUSED -> Optional.empty();
+            case OPENING, OPEN -> Optional.of(new ScrubbedArchive(archive, archive.findings()));
+        };
     }
 
     /** Drops the findings that are about other groups. */
     ScrubbedArchive about(Set<String> groups) {
         return new ScrubbedArchive(
-                json,
+                archive,
                 findings.stream()
-                        .filter(finding -> {
-                            String group = finding.member("Group").text();
-                            return group.isEmpty() || groups.contains(group);
-                        })
+                        .filter(finding -> finding.group().stream().allMatch(groups::contains))
                         .toList());
     }
 
     /** Returns the time of the answer on the archivist's clock. */
     Instant now() {
-        return Instant.parse(json.member("Now").text());
+        return archive.now().orElseThrow();
     }
 
     boolean isChecking() {
-        return ScrubbedGroup.isTrue(json, "Checking");
+        return archive.checking();
     }
 
     /** Returns whether the archivist has its manifest, and the object store answers. */
     boolean works() {
-        return json.member("State").text().equals("OPEN") && error().isEmpty();
-    }
-
-    private String error() {
-        return json.member("Error").text();
+        return archive.state() == ArchiveState.OPEN && archive.error().isEmpty();
     }
 
     boolean wasCheckedSince(Instant time) {
-        return isSince(json.member("Checked"), time);
-    }
-
-    private static boolean isSince(Json member, Instant time) {
-        return !member.text().isEmpty() && !Instant.parse(member.text()).isBefore(time);
+        return archive.checked().filter(checked -> !checked.isBefore(time)).isPresent();
     }
 
     /**
@@ -65,30 +58,35 @@ record ScrubbedArchive(Json json, List<Json> findings) {
     long findingsSince(Instant time) {
         return findings.stream()
                 .filter(finding ->
-                        ScrubbedGroup.isTrue(finding, "Open")
-                                || (isSince(finding.member("Found"), time)
-                                        && !finding.member("Kind").text().equals("CONTRADICTED")))
+                        finding.open()
+                                || (!finding.found().isBefore(time)
+                                        && !finding.kind().equals("CONTRADICTED")))
                 .count();
     }
 
     List<String> forPeople() {
-        String checked = json.member("Checked").text();
         List<String> lines = new ArrayList<>();
         lines.add(
-                "objects of the archive: %s%s"
-                        .formatted(
-                                checked.isEmpty() ? "not checked yet" : "checked " + checked,
-                                error().isEmpty() ? "" : "; the archivist fails: " + error()));
+                "objects of the archive: "
+                        + archive.checked().map(time -> "checked " + time).orElse("not checked yet")
+                        + archive.error()
+                                .map(error -> "; the archivist fails: " + error)
+                                .orElse(""));
         findings.forEach(finding -> lines.add("  " + ArchiveTable.finding(finding)));
         return lines;
     }
 
     Json asJson() {
+        Json all = OperatorCallJson.write(archive);
         List<Json.Member> members = new ArrayList<>();
         SHOWN.stream()
-                .filter(name -> !json.member(name).text().isEmpty())
-                .forEach(name -> members.add(new Json.Member(name, json.member(name))));
-        members.add(new Json.Member("Findings", new Json.Arr(findings)));
+                .filter(name -> all.member(name).isPresent())
+                .forEach(name -> members.add(new Json.Member(name, all.member(name))));
+        members.add(
+                new Json.Member(
+                        "Findings",
+                        new Json.Arr(
+                                findings.stream().<Json>map(OperatorCallJson::write).toList())));
         return new Json.Obj(members);
     }
 }

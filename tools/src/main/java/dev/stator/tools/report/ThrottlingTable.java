@@ -1,6 +1,7 @@
 package dev.stator.tools.report;
 
-import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall.Throttling;
+import dev.stator.model.admin.CapacityCall.UnitQuotas;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,44 +11,34 @@ public final class ThrottlingTable {
 
     private ThrottlingTable() {}
 
-    /**
-     * @param json an object with the list Accounts, and after it the members of the whole cluster
-     */
-    public static String of(String json) {
-        Json cluster = Json.parse(json);
-        boolean isStored = "OPERATOR".equals(cluster.member("ModeSetBy").text());
+    public static String of(Throttling setting) {
+        boolean isStored = setting.modeSetBy().equals("OPERATOR");
         List<String> lines = new ArrayList<>();
         lines.add(
                 "mode       %s (set by %s)"
                         .formatted(
-                                cluster.member("Mode").text(),
+                                setting.mode(),
                                 isStored ? "'stator admin throttling'" : "the configuration"));
         lines.add(
                 "partition  %s read units and %s write units a second"
-                        .formatted(
-                                cluster.member("PartitionReadUnits").text(),
-                                cluster.member("PartitionWriteUnits").text()));
-        lines.add(
-                "burst      %s s of unused capacity"
-                        .formatted(cluster.member("BurstSeconds").text()));
-        lines.add(
-                "on demand  doubles at most once in %s s"
-                        .formatted(cluster.member("DoublingSeconds").text()));
+                        .formatted(setting.partitionReadUnits(), setting.partitionWriteUnits()));
+        lines.add("burst      %s s of unused capacity".formatted(setting.burstSeconds()));
+        lines.add("on demand  doubles at most once in %s s".formatted(setting.doublingSeconds()));
         lines.add("");
         lines.add(
                 ROW.formatted(
                         "quotas", "table read", "table write", "account read", "account write"));
-        lines.add(row(cluster));
-        cluster.member("Accounts").list().forEach(account -> lines.add(row(account)));
+        lines.add(row("default", setting.quotas()));
+        setting.accounts().forEach(own -> lines.add(row(own.account(), own.quotas())));
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String row(Json quotas) {
+    private static String row(String account, UnitQuotas quotas) {
         return ROW.formatted(
-                quotas.member("Account").textOr("default"),
-                quotas.member("TableReadUnits").text(),
-                quotas.member("TableWriteUnits").text(),
-                quotas.member("AccountReadUnits").text(),
-                quotas.member("AccountWriteUnits").text());
+                account,
+                quotas.tableReadUnits(),
+                quotas.tableWriteUnits(),
+                quotas.accountReadUnits(),
+                quotas.accountWriteUnits());
     }
 }

@@ -1,6 +1,10 @@
 package dev.stator.tools.report;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.ScrubCall.FileCheck;
+import dev.stator.model.admin.ScrubCall.Pass;
+import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
+import dev.stator.model.admin.ScrubCall.ScrubbedNode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,8 +47,8 @@ public final class WantedScrub {
     public SequencedMap<String, Long> awaited() {
         SequencedMap<String, Long> awaited = new LinkedHashMap<>();
         last.groups().stream()
-                .filter(group -> before.containsKey(group.id()) && !hasEnded(group))
-                .forEach(group -> awaited.put(group.id(), before.get(group.id())));
+                .filter(group -> before.containsKey(group.group()) && !hasEnded(group))
+                .forEach(group -> awaited.put(group.group(), before.get(group.group())));
         return awaited;
     }
 
@@ -66,39 +70,45 @@ public final class WantedScrub {
         last = listing;
         listing.groups().stream()
                 .filter(ScrubbedGroup::answers)
-                .forEach(group -> before.putIfAbsent(group.id(), group.begunPass()));
-        List<Json> answering =
-                listing.nodes().stream()
-                        .filter(node -> ScrubbedGroup.isTrue(node, "Answers"))
-                        .toList();
+                .forEach(group -> before.putIfAbsent(group.group(), group.begunPass()));
+        List<ScrubbedNode> answering =
+                listing.nodes().stream().filter(ScrubbedNode::answers).toList();
         if (asksForFiles) {
-            answering.forEach(node -> checking.add(node.member("Node").text()));
+            answering.forEach(node -> checking.add(node.node()));
         }
         // A node may have missed the request, or have restarted since.
         asksForFiles =
                 answering.stream()
                         .anyMatch(node ->
-                                !checking.contains(node.member("Node").text())
+                                !checking.contains(node.node())
                                         || (!isChecking(node)
-                                                && node.member("Checked").text().isEmpty()));
+                                                && node.files()
+                                                        .flatMap(FileCheck::checked)
+                                                        .isEmpty()));
         return objects.take(listing.archive())
                 || !progress().equals(progressBefore)
                 || answering.stream().anyMatch(WantedScrub::isChecking);
     }
 
-    private static boolean isChecking(Json node) {
-        return ScrubbedGroup.isTrue(node, "Checking");
+    private static boolean isChecking(ScrubbedNode node) {
+        return node.files().filter(FileCheck::checking).isPresent();
     }
 
     private List<Long> progress() {
         return last.groups().stream()
                 .filter(group -> !hasEnded(group))
-                .flatMap(group -> Stream.of(group.begunPass(), group.runningBytes()))
+                .flatMap(group ->
+                        Stream.of(
+                                group.begunPass(), group.runningPass().map(Pass::bytes).orElse(0L)))
                 .toList();
     }
 
     private boolean hasEnded(ScrubbedGroup group) {
-        return group.endedPass() > before.getOrDefault(group.id(), Long.MAX_VALUE);
+        return group.endedPass() > passBefore(group);
+    }
+
+    private long passBefore(ScrubbedGroup group) {
+        return before.getOrDefault(group.group(), Long.MAX_VALUE);
     }
 
     public boolean isDone() {
@@ -111,21 +121,20 @@ public final class WantedScrub {
     private long withFindings() {
         return last.groups().stream()
                 .filter(group ->
-                        group.hasOpenFinding()
-                                || group.hasFindingAfter(
-                                        before.getOrDefault(group.id(), Long.MAX_VALUE)))
+                        group.findings().stream()
+                                .anyMatch(finding ->
+                                        finding.open() || finding.pass() > passBefore(group)))
                 .count();
     }
 
     private long damagedFiles() {
-        return last.nodes().stream()
-                .mapToLong(node -> node.member("DamagedFiles").list().size())
-                .sum();
+        return last.nodes().stream().mapToLong(node -> node.damagedFiles().size()).sum();
     }
 
     private long notVerified() {
         return last.groups().stream()
-                .filter(group -> !hasEnded(group) || !group.isComplete())
+                .filter(group ->
+                        !hasEnded(group) || group.lastPass().filter(Pass::complete).isEmpty())
                 .count();
     }
 

@@ -2,6 +2,8 @@ package dev.stator.tools.upgrade;
 
 import dev.stator.interchange.canary.Call;
 import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.WatchCall.MeasuredNode;
+import dev.stator.model.admin.WatchCall.Tally;
 import dev.stator.tools.canary.CanaryReport;
 import dev.stator.tools.canary.EndpointTally;
 import dev.stator.tools.canary.Figures;
@@ -41,19 +43,26 @@ public final class Reading {
         figures.put("writes" + where, tally.of(Call::writes));
     }
 
-    /**
-     * Adds what nodes have measured of their clients' requests.
-     *
-     * @param answer of DescribeAvailability
-     */
-    public void addNodes(String answer) {
-        for (Json node : Json.parse(answer).member("Nodes").list()) {
-            if (node.member("Answer").text().equals("ANSWERED")) {
-                String where = " at node " + node.member("Name").text();
-                figures.put("reads" + where, figuresOf(node.member("Reads")));
-                figures.put("writes" + where, figuresOf(node.member("Writes")));
+    /** Adds what nodes have measured of their clients' requests. */
+    public void addNodes(List<MeasuredNode> nodes) {
+        for (MeasuredNode node : nodes) {
+            if (node.asked().answer().equals("ANSWERED")) {
+                String where = " at node " + node.asked().name();
+                figures.put("reads" + where, figuresOf(node.tallies().reads()));
+                figures.put("writes" + where, figuresOf(node.tallies().writes()));
             }
         }
+    }
+
+    private static Figures figuresOf(Tally tally) {
+        return tally.quality()
+                .map(told ->
+                        new Figures(
+                                tally.requests(),
+                                tally.failed(),
+                                told.p50Millis(),
+                                told.p99Millis()))
+                .orElse(new Figures(0, 0, 0, 0));
     }
 
     /** Returns whether the node's own measure is part of it. */
@@ -71,11 +80,11 @@ public final class Reading {
             throw new NumberFormatException("figures are missing");
         }
         Reading reading = new Reading();
-        members.forEach(member -> reading.figures.put(member.name(), figuresOf(member.value())));
+        members.forEach(member -> reading.figures.put(member.name(), stored(member.value())));
         return reading;
     }
 
-    private static Figures figuresOf(Json json) {
+    private static Figures stored(Json json) {
         return new Figures(
                 (long) number(json, "Requests"),
                 (long) number(json, "Failed"),

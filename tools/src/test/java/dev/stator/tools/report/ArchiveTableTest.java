@@ -17,14 +17,14 @@ class ArchiveTableTest {
                    "Latest":"2026-01-01T09:00:00Z","LagSeconds":75,
                    "Gaps":[{"From":"2026-01-01T01:00:00Z","To":"2026-01-01T02:00:00Z"},
                            {"From":"2026-01-01T08:00:00Z"}]}],
-                 "Nodes":[{"Node":"alpha","Answers":true,"SpoolBytes":0},
+                 "Nodes":[{"Node":"alpha","Answers":true,"SpoolBytes":0,"SpoolAgeSeconds":0,"LostBytes":0},
                   {"Node":"beta","Answers":true,"SpoolBytes":1,"SpoolAgeSeconds":300,
                    "LostBytes":2048,"Error":"no route"},{"Node":"gamma","Answers":false}],
                  "Findings":[{"Kind":"OBJECT_MISSING","Open":true,"Found":"2026-01-01T08:02:00Z",
                   "Group":"3","Detail":"a layer is gone"}]}
                 """;
 
-        assertThat(ArchiveTable.of(answer))
+        assertThat(ArchiveTable.of(Answers.archive(answer)))
                 .isEqualToNormalizingNewlines(
                         """
                         archive s3://backups
@@ -55,15 +55,21 @@ class ArchiveTableTest {
                 {"State":"OPEN","Now":"%s","Findings":[
                  {"Kind":"COPY","Open":false,"Found":"2026-01-01T08:00:00Z","Detail":"a copy writes"}]}
                 """;
-        ArchiveHealth fresh = new ArchiveHealth(answer.replace("%s", "2026-01-02T08:00:00Z"));
+        ArchiveHealth fresh =
+                new ArchiveHealth(Answers.archive(answer.replace("%s", "2026-01-02T08:00:00Z")));
         assertThat(fresh.problems()).isEmpty();
         assertThat(fresh.summary()).isEqualTo("; a copy writes");
-        assertThat(new ArchiveHealth(answer.replace("%s", "2026-01-03T08:00:00Z")).summary())
+        assertThat(
+                        new ArchiveHealth(
+                                        Answers.archive(
+                                                answer.replace("%s", "2026-01-03T08:00:00Z")))
+                                .summary())
                 .isEmpty();
     }
 
     @Test
     void aClusterWithoutAnArchiveIsToldTheKey() {
-        assertThat(ArchiveTable.of("{\"State\":\"NONE\"}")).contains("lacks the key 'archive'");
+        assertThat(ArchiveTable.of(Answers.archive("{\"State\":\"NONE\"}")))
+                .contains("lacks the key 'archive'");
     }
 }

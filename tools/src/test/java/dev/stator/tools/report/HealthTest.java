@@ -2,6 +2,7 @@ package dev.stator.tools.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.model.admin.GroupCall.Groups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -11,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class HealthTest {
     private static final String NODES =
             json(
-                    "{'Nodes':[{'Name':'a','State':'ACTIVE','Roles':['router','memds'],'Answers':true},"
-                            + "{'Name':'d','State':'DRAINED','Roles':['storage'],'Answers':false}]}");
+                    "{'Nodes':[{'Name':'a','Zone':'z','Replicas':1,'Leads':0,'State':'ACTIVE','Roles':['router','memds'],'Answers':true},"
+                            + "{'Name':'d','Zone':'z','Replicas':0,'Leads':0,'State':'DRAINED','Roles':['storage'],'Answers':false}]}");
 
     private static String json(String text) {
         return text.replace('\'', '"');
@@ -39,8 +40,8 @@ class HealthTest {
     }
 
     private static Health health(String... groups) {
-        Health health = Health.of(NodePage.of(NODES));
-        health.add(GroupPage.of(page(groups)));
+        Health health = Health.of(Answers.nodes(NODES));
+        Answers.groups(page(groups)).groups().forEach(health::add);
         return health;
     }
 
@@ -85,10 +86,13 @@ class HealthTest {
     void anArchiveThatKeepsUpIsNamedWithItsNewEpoch() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(
-                json(
+                Answers.archive(
                         """
                         {'Now':'2026-01-01T12:00:00Z','EpochBegan':'2026-01-01T11:00:00Z','EpochCause':'copies',
-                         'Tables':[{'Latest':'x','LagSeconds':30},{'Gaps':[{}]}],'Findings':[{'Open':false}]}\
+                        'Epoch':'00000000000000ab',
+                         'Tables':[{'Table':'t','Days':1,'Earliest':'2026-01-01T00:00:00Z','Latest':'2026-01-01T00:00:00Z',
+                        'LagSeconds':30,'Gaps':[{'From':'2026-01-01T00:00:00Z'}]},{'Table':'u','Days':1}],
+                        'Findings':[{'Kind':'HOLE','Open':false,'Found':'2026-01-01T00:00:00Z','Detail':''}]}\
                         """));
         assertThat(health.forPeople())
                 .startsWith("healthy")
@@ -101,11 +105,15 @@ class HealthTest {
     void eachFaultOfTheArchiveIsAProblem() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(
-                json(
+                Answers.archive(
                         """
-                        {'Error':'refused','Tables':[{'Latest':'x','LagSeconds':301}],
-                         'Nodes':[{'Node':'a'},{'Node':'b','Error':'timed out'}],
-                         'Findings':[{'Open':true,'Detail':'x is missing'}]}\
+                        {'Error':'refused',
+                        'Tables':[{'Table':'t','Days':1,'Earliest':'2026-01-01T00:00:00Z','Latest':'2026-01-01T00:00:00Z',
+                        'LagSeconds':301,'Gaps':[]}],
+                         'Nodes':[{'Node':'a','Answers':false},
+                        {'Node':'b','Answers':true,'SpoolBytes':1,'SpoolAgeSeconds':1,'LostBytes':0,
+                        'Error':'timed out'}],
+                         'Findings':[{'Kind':'HOLE','Found':'2026-01-01T00:00:00Z','Open':true,'Detail':'x is missing'}]}\
                         """));
         assertThat(health.forPeople())
                 .containsSubsequence(
@@ -120,7 +128,7 @@ class HealthTest {
     @Test
     void aClusterWithoutAnArchiveIsHealthyAndToldSo() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        health.addArchive(json("{'State':'NONE'}"));
+        health.addArchive(Answers.archive("{'State':'NONE'}"));
         assertThat(health.forPeople()).startsWith("healthy").contains("no archive");
     }
 
@@ -128,19 +136,22 @@ class HealthTest {
     void aShortBackupIsNamedInTheHealthyLine() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(
-                json("{'ShortBackups':1,'Losses':[{'Kind':'SHORT_BACKUP','Detail':'why'}]}"));
+                Answers.archive(
+                        "{'ShortBackups':1,'Losses':[{'Kind':'SHORT_BACKUP','Id':'b','Detail':'why'}]}"));
         assertThat(health.forPeople()).startsWith("healthy").endsWith("short backups: why");
     }
 
     @Test
     void lossesAreProblemsThatAnUpgradeSetsAside() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        health.addArchive(json("{'Findings':[{'Open':true}]}"));
+        health.addArchive(
+                Answers.archive(
+                        "{'Findings':[{'Kind':'HOLE','Open':true,'Found':'2026-01-01T00:00:00Z','Detail':''}]}"));
         assertThat(health.setLossesAside()).isEmpty();
 
         health.addArchive(
-                json(
-                        "{'LostBackups':3,'LostWindows':1,'Losses':[{'Kind':'BACKUP','Detail':'why'}]}"));
+                Answers.archive(
+                        "{'LostBackups':3,'LostWindows':1,'Losses':[{'Kind':'BACKUP','Id':'b','Detail':'why'}]}"));
         assertThat(health.forPeople())
                 .contains("unhealthy", "backups are lost: why; and 2 more", "moments are lost: 1");
         assertThat(health.setLossesAside()).hasSize(3);
@@ -150,7 +161,9 @@ class HealthTest {
     @Test
     void aFullArchiveIsNamedSo() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        health.addArchive(json("{'Findings':[{'Open':true,'Kind':'TOO_LARGE','Detail':'why'}]}"));
+        health.addArchive(
+                Answers.archive(
+                        "{'Findings':[{'Open':true,'Kind':'TOO_LARGE','Found':'2026-01-01T00:00:00Z','Detail':'why'}]}"));
         assertThat(health.forPeople()).contains("the archive is full: why").doesNotContain("gap");
     }
 
@@ -187,8 +200,8 @@ class HealthTest {
 
     @Test
     void aClusterWithoutMemDsIsNotHealthy() {
-        Health health = Health.of(NodePage.of(NODES.replace("true", "false")));
-        health.add(GroupPage.of(page(group(2, "a", "OK", "OK", "OK"))));
+        Health health = Health.of(Answers.nodes(NODES.replace("true", "false")));
+        Answers.groups(page(group(2, "a", "OK", "OK", "OK"))).groups().forEach(health::add);
         assertThat(health.forPeople()).startsWith("unhealthy").contains("no MemDS node answers");
     }
 
@@ -208,15 +221,25 @@ class HealthTest {
 
     @Test
     void aPageSaysWhereTheNextBegins() {
-        GroupPage page =
-                GroupPage.of(json("{'Groups':[" + group(2, "a", "OK") + "],'LastGroup':'2'}"));
+        Groups page =
+                Answers.groups(json("{'Groups':[" + group(2, "a", "OK") + "],'LastGroup':'2'}"));
         assertThat(page.groups()).hasSize(1);
-        assertThat(page.last()).contains("2");
+        assertThat(page.lastGroup()).contains("2");
     }
 
     @Test
     void theTableOfGroupsMarksMembersAndTheLackOfALeader() {
-        assertThat(GroupTable.of(page(group(2, "", "OK", "DAMAGED", "AWAY ABSENT", "OK LOG"))))
+        assertThat(
+                        GroupTable.of(
+                                Answers.groups(
+                                        page(
+                                                group(
+                                                        2,
+                                                        "",
+                                                        "OK",
+                                                        "DAMAGED",
+                                                        "AWAY ABSENT",
+                                                        "OK LOG")))))
                 .containsPattern(
                         "2 +songs +\\(none\\) +a, b \\(damaged\\), c \\(absent, away\\), d \\(log\\)$");
     }
@@ -225,13 +248,14 @@ class HealthTest {
     void anOverduePartitionIsAProblemAndANewOneIsNot() {
         ScrubTable scrubs = new ScrubTable();
         scrubs.add(
-                """
-                {"On":true,"Groups":[
-                {"Group":"3","Table":"old","Answers":true,"Verified":"2027-01-01T00:00:00Z",
-                 "AgeSeconds":200000,"Overdue":true},
-                {"Group":"4","Table":"new","Answers":true,"AgeSeconds":5,"Overdue":false}]}\
-                """);
-        Health health = Health.of(NodePage.of("{}"));
+                Answers.scrubs(
+                        """
+                        {"On":true,"Nodes":[],"Groups":[
+                          {"Group":"3","Table":"old","Answers":true,"Verified":"2027-01-01T00:00:00Z",
+                           "AgeSeconds":200000,"Overdue":true,"Findings":[]},
+                          {"Group":"4","Table":"new","Answers":true,"AgeSeconds":5,"Overdue":false,"Findings":[]}]}
+                        """));
+        Health health = Health.of(Answers.nodes("{'Nodes':[]}"));
         health.add(scrubs);
 
         assertThat(health.forPeople())

@@ -17,19 +17,22 @@ class WantedScrubTest {
     private void take(String archive) {
         ScrubTable listing = new ScrubTable();
         listing.add(
-                """
-                {"On":true,"Groups":[{"Group":"3","Table":"t","Answers":true,
-                 "LastPass":{"Number":%d,"Complete":true,"Copies":["a"],"Archive":"COMPARED"}}]}\
-                """
-                        .formatted(++pass));
-        listing.addArchive("{\"State\":\"OPEN\",\"Now\":%s,%s}".formatted(NOW, archive));
+                Answers.scrubs(
+                        """
+                        {"On":true,"Nodes":[],"Groups":[{"Group":"3","Table":"t","Answers":true,
+                         "AgeSeconds":0,"Overdue":false,"Findings":[],
+                         "LastPass":{"Number":%d,"Bytes":1,"Complete":true,"Copies":["a"],"Missed":[],
+                          "Indexes":0,"MissedIndexes":0,"Archive":"COMPARED"}}]}
+                        """
+                                .formatted(++pass)));
+        listing.addArchive(Answers.archive("{'Now':%s,%s}".formatted(NOW, archive)));
         listing.keepOnly("t");
         wanted.take(listing);
     }
 
     private static String finding(String kind, String found, boolean isOpen, int group) {
         return CHECKED
-                + ",\"Findings\":[{\"Kind\":\"%s\",\"Found\":%s,\"Open\":%s,\"Group\":\"%d\"}]"
+                + ",'Findings':[{'Kind':'%s','Found':%s,'Open':%s,'Group':'%d','Detail':''}]"
                         .formatted(kind, found, isOpen, group);
     }
 
@@ -74,7 +77,9 @@ class WantedScrubTest {
 
     @Test
     void aLostBackupOfTheListedTableCounts() {
-        String lost = CHECKED + ",\"LostBackups\":1,\"Losses\":[{\"Kind\":\"BACKUP\",\"Table\":";
+        String lost =
+                CHECKED
+                        + ",'LostBackups':1,'Losses':[{'Kind':'BACKUP','Id':'b','Detail':'','Table':";
         take("\"Checking\":true");
         assertThat(outcomeOf(lost + "\"other\"}]")).isEqualTo(Outcome.EQUAL);
         assertThat(outcomeOf(lost + "\"t\"}]")).isEqualTo(Outcome.FINDINGS);

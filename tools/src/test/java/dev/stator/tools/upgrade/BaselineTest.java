@@ -3,12 +3,19 @@ package dev.stator.tools.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.WatchCall.MeasuredNode;
+import dev.stator.model.admin.WatchCall.Quality;
+import dev.stator.model.admin.WatchCall.Tallies;
+import dev.stator.model.admin.WatchCall.Tally;
 import dev.stator.tools.canary.Figures;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,14 +83,22 @@ class BaselineTest {
     @Test
     void nodesThatDidNotAnswerHaveNoFigures() {
         Reading reading = new Reading();
+        Tally none = new Tally(0, 0, 0, Optional.empty());
+        Tally some = new Tally(200, 4, 0, Optional.of(new Quality(0.98, 1.5, 8)));
         reading.addNodes(
-                """
-                {"Nodes":[{"Name":"a","Answer":"ANSWERED","Writes":{"Requests":0,"Failed":0},
-                  "Reads":{"Requests":200,"Failed":4,"P50Millis":1.5,"P99Millis":8}},
-                 {"Name":"b","Answer":"OLDER"}]}
-                """);
+                List.of(node("a", "ANSWERED", some, none), node("b", "OLDER", none, none)));
         assertThat(reading.figures()).containsEntry(NODE, new Figures(200, 4, 1.5, 8));
         assertThat(reading.hasNode("b")).isFalse();
+    }
+
+    private static MeasuredNode node(String name, String answer, Tally reads, Tally writes) {
+        return new MeasuredNode(
+                new AskedNode(name, answer),
+                true,
+                false,
+                new Tallies(reads, writes),
+                BigDecimal.ZERO,
+                List.of());
     }
 
     @Test

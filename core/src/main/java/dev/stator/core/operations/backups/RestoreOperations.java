@@ -1,7 +1,6 @@
 package dev.stator.core.operations.backups;
 
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
@@ -93,31 +92,8 @@ public final class RestoreOperations {
                                         : disabled));
     }
 
-    public static void restore(RestoreArchivedTableRequest request, OperationContext context) {
-        begin(
-                new AdminRequest.RestoreArchivedTable(
-                        request.accountId().orElse(context.accountId()),
-                        request.tableName(),
-                        request.targetTableName(),
-                        request.atMillis()),
-                context.region(),
-                context);
-    }
-
-    public static void restore(RestoreClusterRequest request, OperationContext context) {
-        context.callAdmin(
-                request.call(),
-                response -> {
-                    switch (response) {
-                        case AdminResponse.ClusterPlan(var answer) ->
-                                context.answer(new RestoreClusterResponse(answer));
-                        case AdminResponse.Failed(var error) -> context.fail(error);
-                        default -> ControlPlane.unexpected(context, response);
-                    }
-                });
-    }
-
-    private static void begin(AdminRequest request, String sourceRegion, OperationContext context) {
+    /** Sends a request that begins a restore, and answers with the new table. */
+    public static void begin(AdminRequest request, String sourceRegion, OperationContext context) {
         ControlPlane.describe(
                 context,
                 request,

@@ -60,6 +60,22 @@ public final class ControlPlane {
         return reference.name();
     }
 
+    /** Sends a request to auto-admin, and goes on with its answer. An error ends the operation. */
+    public static <R extends AdminResponse> void forward(
+            OperationContext context, AdminRequest request, Class<R> expected, Consumer<R> then) {
+        context.callAdmin(
+                request,
+                response -> {
+                    if (response instanceof AdminResponse.Failed(ApiError error)) {
+                        context.fail(error);
+                    } else if (expected.isInstance(response)) {
+                        then.accept(expected.cast(response));
+                    } else {
+                        unexpected(context, response);
+                    }
+                });
+    }
+
     public static void unexpected(OperationContext context, AdminResponse response) {
         context.fail(
                 new ApiError.InternalServerError(

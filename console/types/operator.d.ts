@@ -1,0 +1,449 @@
+// Generated from the records of OperatorCall. Do not edit.
+
+interface Nodes {
+  Nodes: Array<ListedNode>;
+  HeardBy?: string;
+}
+
+interface ListedNode extends Partial<Disk>, Partial<CountedReplicas> {
+  Name: string;
+  Zone: string;
+  State: 'ACTIVE' | 'AWAY' | 'DRAINING' | 'DRAINED';
+  Replicas: number;
+  Leads: number;
+  Roles: Array<string>;
+  Rack?: string;
+  LoadPercent?: number;
+  Answers?: boolean;
+}
+
+interface Disk {
+  FreeBytes: number;
+  DiskBytes: number;
+}
+
+interface CountedReplicas {
+  WholeReplicas: number;
+  DamagedReplicas: number;
+}
+
+interface Events {
+  Events: Array<ListedEvent>;
+}
+
+interface ListedEvent {
+  Time: string;
+  Event: string;
+}
+
+interface Groups {
+  Groups: Array<Group>;
+  LastGroup?: string;
+}
+
+interface Group {
+  Group: string;
+  Table: string;
+  Leader: string;
+  Members: Array<Replica>;
+}
+
+interface Replica {
+  Node: string;
+  Role: string;
+  MissingEntries: number;
+  State?: 'OK' | 'BEHIND' | 'INCOMPLETE' | 'MISSING' | 'DAMAGED' | 'STOPPED' | 'AWAY' | 'UNKNOWN';
+}
+
+interface Partitions {
+  Partitions: Array<Partition>;
+  LastGroup?: string;
+}
+
+interface Partition {
+  Group: string;
+  Account: string;
+  Table: string;
+  Index: string;
+  From: string;
+  To: string;
+  Leader: string;
+  Items: number;
+  SizeBytes: number;
+  ReadsPerSecond: number;
+  WritesPerSecond: number;
+  Heat: string;
+  Split: string;
+}
+
+interface Heat {
+  From: number;
+  StepSeconds: number;
+  Partitions: number;
+  Rows: Array<HeatRow>;
+}
+
+interface HeatRow {
+  Partition: Partition;
+  Reads: Array<number>;
+  Writes: Array<number>;
+}
+
+interface Scrubs {
+  On: boolean;
+  Groups: Array<ScrubbedGroup>;
+  Nodes: Array<ScrubbedNode>;
+  LastGroup?: string;
+}
+
+interface ScrubbedGroup extends Partial<ScrubStatus> {
+  Group: string;
+  Table: string;
+  Answers: boolean;
+}
+
+interface ScrubStatus {
+  Verified?: string;
+  AgeSeconds: number;
+  Overdue: boolean;
+  LastPass?: Pass;
+  RunningPass?: Pass;
+  Findings: Array<Difference>;
+}
+
+interface Pass {
+  Number: number;
+  Began?: string;
+  Bytes: number;
+  Complete: boolean;
+  Copies: Array<string>;
+  Missed: Array<string>;
+  Indexes: number;
+  MissedIndexes: number;
+  Archive: string;
+}
+
+interface Difference {
+  Kind: string;
+  Open: boolean;
+  Node?: string;
+  Pass: number;
+  Found: string;
+  Rows: number;
+  Key: string;
+}
+
+interface ScrubbedNode extends Partial<FileCheck> {
+  Node: string;
+  Answers: boolean;
+}
+
+interface FileCheck {
+  Checked?: string;
+  Checking: boolean;
+  DamagedFiles: Array<string>;
+}
+
+interface Availability extends Tallies {
+  From: number;
+  To: number;
+  StepSeconds: number;
+  Objective: number;
+  IncompleteBefore?: number;
+  MeasuredSeconds: number;
+  SilentSeconds: number;
+  LeaderlessSeconds?: number;
+  Points: Array<Point>;
+  Subjects: Array<MeasuredSubject>;
+  Silences: Array<Silence>;
+  Nodes: Array<MeasuredNode>;
+}
+
+interface Tallies {
+  Reads: Tally;
+  Writes: Tally;
+}
+
+interface Tally extends Partial<Quality> {
+  Requests: number;
+  Failed: number;
+  Throttled: number;
+}
+
+interface Quality {
+  Availability: number;
+  P50Millis: number;
+  P99Millis: number;
+}
+
+interface Point extends Tallies {
+  Time: number;
+  SilentSeconds: number;
+  PartlySilentSeconds: number;
+}
+
+interface MeasuredSubject extends Tallies {
+  Account: string;
+  Name: string;
+}
+
+interface Silence {
+  From: number;
+  To: number;
+  Cause?: string;
+}
+
+interface MeasuredNode extends AskedNode, Tallies {
+  Router: boolean;
+  Damaged: boolean;
+  SilentSeconds: number;
+  Silences: Array<Silence>;
+}
+
+interface AskedNode {
+  Name: string;
+  Answer: string;
+}
+
+interface Alarms {
+  Alarms: Array<Alarm>;
+  Ended: Array<Alarm>;
+  Nodes: Array<AskedNode>;
+}
+
+interface Alarm {
+  Name: string;
+  Severity: string;
+  Subject: string;
+  Node: string;
+  Nodes: Array<string>;
+  Since: number;
+  Until?: number;
+  Message: string;
+  Page: string;
+}
+
+interface Capacity {
+  Seconds: number;
+  Resources: Array<Resource>;
+  More: boolean;
+  Nodes: Array<CountedNode>;
+}
+
+interface Resource {
+  Account: string;
+  Table: string;
+  Index?: string;
+  Reads: Usage;
+  Writes: Usage;
+  Insights?: string;
+  AccessedKeys: Array<HotKey>;
+  AccessedItems: Array<HotKey>;
+  ThrottledKeys: Array<HotKey>;
+  ThrottledItems: Array<HotKey>;
+  KeysLeftOut: boolean;
+}
+
+interface Usage {
+  ConsumedUnits: number;
+  ThrottledUnits: number;
+  ProvisionedUnits?: number;
+  BurstUnits?: number;
+  Throttles: Record<string, number>;
+}
+
+interface HotKey {
+  PartitionKey: string;
+  SortKey?: string;
+  Count: number;
+  Error: number;
+}
+
+interface CountedNode {
+  Name: string;
+  Answered: boolean;
+}
+
+interface Throttling extends UnitQuotas {
+  Accounts: Array<AccountQuotas>;
+  Mode: string;
+  ModeSetBy: string;
+  PartitionReadUnits: number;
+  PartitionWriteUnits: number;
+  BurstSeconds: number;
+  DoublingSeconds: number;
+}
+
+interface AccountQuotas extends UnitQuotas {
+  Account: string;
+}
+
+interface UnitQuotas {
+  TableReadUnits: number;
+  TableWriteUnits: number;
+  AccountReadUnits: number;
+  AccountWriteUnits: number;
+}
+
+interface Archive extends Partial<ArchiveEpoch>, Partial<ArchivistStatus>, Partial<Losses> {
+  State: 'NONE' | 'UNUSED' | 'OPENING' | 'OPEN';
+  Location?: string;
+  Now?: string;
+  Checking: boolean;
+  Tables: Array<ArchivedTable>;
+  Nodes: Array<SpoolingNode>;
+  Findings: Array<ArchiveFinding>;
+}
+
+interface ArchiveEpoch {
+  Epoch: string;
+  EpochBegan: string;
+  EpochCause?: string;
+}
+
+interface ArchivistStatus {
+  Error?: string;
+  Manifest: number;
+  Published?: string;
+  Layers: number;
+  StoredBytes: number;
+  WantedBases: number;
+  Checked?: string;
+}
+
+interface ArchivedTable extends Partial<RestoreWindow> {
+  Table: string;
+  Account?: string;
+  Days: number;
+}
+
+interface RestoreWindow {
+  Earliest: string;
+  Latest: string;
+  LagSeconds: number;
+  Gaps: Array<Gap>;
+}
+
+interface Gap {
+  From: string;
+  To?: string;
+}
+
+interface SpoolingNode extends Partial<SpoolStatus> {
+  Node: string;
+  Answers: boolean;
+}
+
+interface SpoolStatus {
+  SpoolBytes: number;
+  SpoolAgeSeconds: number;
+  LostBytes: number;
+  Error?: string;
+}
+
+interface ArchiveFinding {
+  Kind: string;
+  Open: boolean;
+  Found: string;
+  Group?: string;
+  Detail: string;
+}
+
+interface Losses {
+  LostBackups: number;
+  LostWindows: number;
+  ShortBackups: number;
+  Losses: Array<Loss>;
+}
+
+interface Loss {
+  Kind: string;
+  Id: string;
+  Account?: string;
+  Table?: string;
+  Detail: string;
+}
+
+interface Jobs {
+  Jobs: Array<Job>;
+}
+
+interface Job {
+  Job: number;
+  Kind: string;
+  Account: string;
+  Source: string;
+  Target: string;
+  RestoreTime?: string;
+  State: string;
+  Started: string;
+  Ended?: string;
+  Items: number;
+  Bytes: number;
+  Errors?: number;
+  Percent?: number;
+  Detail: string;
+}
+
+interface RestoreBegun {
+}
+
+interface RestoreSource {
+  From: string;
+  Cluster?: string;
+  Epoch?: string;
+  RestoreDateTime?: number;
+  Tables: Array<string>;
+  CheckObjects: boolean;
+}
+
+interface PlanProgress extends Partial<PlanPage> {
+  Reading?: string;
+}
+
+interface PlanPage extends PlanSummary {
+  Total: number;
+  Entries: Array<PlanEntry>;
+}
+
+interface PlanSummary {
+  From: string;
+  Cluster: string;
+  Epoch: string;
+  RestoreTime: string;
+  LastWritten: string;
+  Damage: Array<string>;
+  Notes: Array<string>;
+}
+
+interface PlanEntry {
+  Key: string;
+  Account: string;
+  Table: string;
+  Backup?: string;
+  Latest?: string;
+  State: 'READY' | 'LEFT_OUT' | 'LOST' | 'TAKEN' | 'RUNNING' | 'FAILED' | 'DONE';
+  Detail: string;
+}
+
+interface OperatorCallAnswers {
+  ListNodes: Nodes;
+  DrainNode: Nodes;
+  RemoveNode: Nodes;
+  ReplaceNode: Nodes;
+  ListEvents: Events;
+  ListGroups: Groups;
+  ListPartitions: Partitions;
+  DescribeHeat: Heat;
+  ListScrubs: Scrubs;
+  DescribeAvailability: Availability;
+  ListAlarms: Alarms;
+  DescribeCapacity: Capacity;
+  ConfigureThrottling: Throttling;
+  DescribeArchive: Archive;
+  AcceptLoss: Archive;
+  ListJobs: Jobs;
+  CancelJob: Jobs;
+  RestoreArchivedTable: RestoreBegun;
+  RestoreCluster: PlanProgress;
+}

@@ -1,0 +1,180 @@
+package dev.stator.core.operations.admin;
+
+import static dev.stator.core.operations.admin.CallMembers.require;
+import static dev.stator.core.operations.admin.CallMembers.time;
+import static dev.stator.core.operations.admin.CallMembers.unlessEmpty;
+
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** Tells operators of the archive and its losses. */
+public final class ArchiveOperations {
+    private static final int ID_LENGTH_MAX = 1_024;
+
+    private ArchiveOperations() {}
+
+    static void describe(ArchiveCall.DescribeArchive call, OperationContext context) {
+        answer(call, call.checkObjects(), context);
+    }
+
+    static void accept(ArchiveCall.AcceptLoss call, OperationContext context) {
+        require(
+                !call.id().isEmpty() && call.id().length() <= ID_LENGTH_MAX,
+                "Id must name a loss that 'stator admin accept-loss' lists");
+        ControlPlane.forward(
+                context,
+                new AdminRequest.AcceptLoss(call.id()),
+                AdminResponse.Losses.class,
+                _ -> answer(call, false, context));
+    }
+
+    private static void answer(
+            ArchiveCall<ArchiveCall.Archive> call,
+            boolean checksObjects,
+            OperationContext context) {
+        ask(
+                checksObjects,
+                context,
+                (archive, losses) ->
+                        context.answer(new OperatorResponse<>(call, of(archive, losses))));
+    }
+
+    /** The losses are asked for last, so that they include those of a check that has ended. */
+    public static void ask(
+            boolean checksObjects,
+            OperationContext context,
+            BiConsumer<ArchiveListing, LossListing> then) {
+        ControlPlane.forward(
+                context,
+                new AdminRequest.DescribeArchive(checksObjects),
+                AdminResponse.Archive.class,
+                told ->
+                        ControlPlane.forward(
+                                context,
+                                new AdminRequest.ListLosses(LossListing.LISTED_MAX),
+                                AdminResponse.Losses.class,
+                                lost -> then.accept(told.archive(), lost.listing())));
+    }
+
+    private static ArchiveCall.Archive of(ArchiveListing archive, LossListing losses) {
+        return new ArchiveCall.Archive(
+                state(archive),
+                unlessEmpty(archive.location()),
+                time(archive.nowMillis()),
+                archive.epoch()
+                        .map(epoch ->
+                                new ArchiveCall.ArchiveEpoch(
+                                        HexFormat.of().toHexDigits(epoch.id()),
+                                        Instant.ofEpochMilli(epoch.sinceMillis()),
+                                        unlessEmpty(epoch.cause()))),
+                archive.status().map(ArchiveOperations::archivist),
+                archive.isChecking(),
+                archive.tables().stream().map(table -> table(table, archive.nowMillis())).toList(),
+                archive.nodes().stream().map(ArchiveOperations::node).toList(),
+                archive.status().stream()
+                        .flatMap(status -> status.findings().stream())
+                        .map(ArchiveOperations::finding)
+                        .toList(),
+                Optional.of(
+                        new ArchiveCall.Losses(
+                                losses.backups(),
+                                losses.windows(),
+                                losses.shortBackups(),
+                                losses.losses().stream().map(ArchiveOperations::loss).toList())));
+    }
+
+    private static ArchiveCall.ArchiveState state(ArchiveListing archive) {
+        if (archive.location().isEmpty()) {
+            return ArchiveCall.ArchiveState.NONE;
+        } else if (archive.epoch().isEmpty() && archive.tables().isEmpty()) {
+            return ArchiveCall.ArchiveState.UNUSED;
+        }
+        return archive.status().filter(told -> told.state() == ArchiveStatus.State.OPEN).isPresent()
+                ? ArchiveCall.ArchiveState.OPEN
+                : ArchiveCall.ArchiveState.OPENING;
+    }
+
+    private static ArchiveCall.ArchivistStatus archivist(ArchiveStatus status) {
+        var manifest = status.manifest();
+        return new ArchiveCall.ArchivistStatus(
+                unlessEmpty(status.lastError()),
+                manifest.number(),
+                time(manifest.publishedMillis()),
+                manifest.layers(),
+                manifest.storedBytes(),
+                status.wantedBases().size(),
+                time(status.check().checkedMillis()));
+    }
+
+    private static ArchiveCall.ArchivedTable table(ArchiveListing.Table table, long nowMillis) {
+        return new ArchiveCall.ArchivedTable(
+                table.name(),
+                unlessEmpty(table.accountId()),
+                TimeUnit.MILLISECONDS.toDays(table.retentionMillis()),
+                table.window().map(window -> window(window, nowMillis)));
+    }
+
+    private static ArchiveCall.RestoreWindow window(ArchiveStatus.Window window, long nowMillis) {
+        long lagMillis = nowMillis - TimeUnit.MICROSECONDS.toMillis(window.latestMicros());
+        return new ArchiveCall.RestoreWindow(
+                instant(window.earliestMicros()),
+                instant(window.latestMicros()),
+                TimeUnit.MILLISECONDS.toSeconds(Math.max(0, lagMillis)),
+                window.gaps().stream().map(ArchiveOperations::gap).toList());
+    }
+
+    private static ArchiveCall.Gap gap(ArchiveStatus.Gap gap) {
+        return new ArchiveCall.Gap(
+                instant(gap.fromMicros()),
+                gap.toMicros() == ArchiveStatus.Gap.OPEN
+                        ? Optional.empty()
+                        : Optional.of(instant(gap.toMicros())));
+    }
+
+    private static ArchiveCall.SpoolingNode node(ArchiveListing.Node node) {
+        return new ArchiveCall.SpoolingNode(
+                node.name(),
+                node.spool().isPresent(),
+                node.spool()
+                        .map(spool ->
+                                new ArchiveCall.SpoolStatus(
+                                        spool.bytes(),
+                                        TimeUnit.MILLISECONDS.toSeconds(spool.ageMillis()),
+                                        spool.lostBytes(),
+                                        unlessEmpty(spool.lastError()))));
+    }
+
+    private static ArchiveCall.ArchiveFinding finding(ArchiveStatus.Finding finding) {
+        return new ArchiveCall.ArchiveFinding(
+                finding.kind().name(),
+                finding.isOpen(),
+                Instant.ofEpochMilli(finding.foundMillis()),
+                finding.group().map(group -> Long.toUnsignedString(group.value())),
+                finding.detail());
+    }
+
+    private static ArchiveCall.Loss loss(LossListing.Loss loss) {
+        return new ArchiveCall.Loss(
+                loss.kind().name(),
+                loss.id(),
+                unlessEmpty(loss.accountId()),
+                unlessEmpty(loss.tableName()),
+                loss.detail());
+    }
+
+    private static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    }
+}

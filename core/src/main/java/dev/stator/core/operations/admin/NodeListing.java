@@ -1,0 +1,161 @@
+package dev.stator.core.operations.admin;
+
+import static dev.stator.core.operations.admin.CallMembers.require;
+import static dev.stator.core.operations.admin.CallMembers.unlessEmpty;
+
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.NodeAnswer;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.AdminResponse.ReplicaCounts;
+import dev.stator.core.wire.AdminMessage.NodeReport;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.NodeUsage;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.NodeCall.ListedEvent;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.NodeState;
+import dev.stator.replication.NodeId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Answers the calls about nodes, from what the control plane knows and what each node has just
+ * answered.
+ */
+final class NodeListing {
+    private static final int NAME_LENGTH_MAX = 100;
+
+    private NodeListing() {}
+
+    static void list(NodeCall.ListNodes call, OperationContext context) {
+        if (call.withoutControlPlane()) {
+            context.askEachNode(
+                    new AdminRequest.CountReplicas(),
+                    answers -> context.answer(new OperatorResponse<>(call, asHeard(answers))));
+        } else {
+            ask(call, new AdminRequest.ListNodes(), context);
+        }
+    }
+
+    static void drain(NodeCall.DrainNode call, OperationContext context) {
+        ask(call, new AdminRequest.DrainNode(checked(call.nodeName()), call.drain()), context);
+    }
+
+    static void remove(NodeCall.RemoveNode call, OperationContext context) {
+        ask(call, new AdminRequest.RemoveNode(checked(call.nodeName())), context);
+    }
+
+    static void replace(NodeCall.ReplaceNode call, OperationContext context) {
+        ask(call, new AdminRequest.ReplaceNode(checked(call.nodeName())), context);
+    }
+
+    static void events(NodeCall.ListEvents call, OperationContext context) {
+        ControlPlane.forward(
+                context,
+                new AdminRequest.ListEvents(),
+                AdminResponse.Events.class,
+                told -> {
+                    List<ListedEvent> events =
+                            told.events().stream()
+                                    .map(event ->
+                                            new ListedEvent(
+                                                    Instant.ofEpochMilli(event.atMillis()),
+                                                    event.text()))
+                                    .toList();
+                    context.answer(new OperatorResponse<>(call, new NodeCall.Events(events)));
+                });
+    }
+
+    private static String checked(String name) {
+        require(
+                !name.isEmpty() && name.length() <= NAME_LENGTH_MAX,
+                "NodeName must have 1 to " + NAME_LENGTH_MAX + " characters");
+        return name;
+    }
+
+    private static void ask(
+            NodeCall<NodeCall.Nodes> call, AdminRequest request, OperationContext context) {
+        ControlPlane.forward(
+                context,
+                request,
+                AdminResponse.Nodes.class,
+                told ->
+                        context.askEachNode(
+                                new AdminRequest.CountReplicas(),
+                                answers ->
+                                        context.answer(
+                                                new OperatorResponse<>(
+                                                        call, of(told.nodes(), answers)))));
+    }
+
+    private static NodeCall.Nodes of(List<NodeReport> reports, List<NodeAnswer> answers) {
+        Map<NodeId, NodeAnswer> byNode = new HashMap<>();
+        answers.forEach(answer -> byNode.put(answer.node().node(), answer));
+        return new NodeCall.Nodes(
+                reports.stream()
+                        .map(report ->
+                                described(
+                                        report,
+                                        Optional.ofNullable(byNode.get(report.node().node()))))
+                        .toList(),
+                Optional.empty());
+    }
+
+    /** Returns the list as the router's own node sees it, whose answer is the first. */
+    private static NodeCall.Nodes asHeard(List<NodeAnswer> answers) {
+        List<ListedNode> nodes = new ArrayList<>();
+        for (NodeAnswer answer : answers) {
+            int replicas = counts(answer).map(ReplicaCounts::replicas).orElse(0);
+            // Only the control plane can tell that a node is drained.
+            NodeReport report =
+                    new NodeReport(
+                            answer.node().leaving(false), false, replicas, 0, Optional.empty());
+            nodes.add(described(report, Optional.of(answer)));
+        }
+        return new NodeCall.Nodes(nodes, Optional.of(answers.getFirst().node().name()));
+    }
+
+    /**
+     * @param answer empty for a node that has joined so lately that the router has not asked it
+     */
+    private static ListedNode described(NodeReport report, Optional<NodeAnswer> answer) {
+        Optional<ReplicaCounts> counts = answer.flatMap(NodeListing::counts);
+        boolean answers =
+                counts.isPresent()
+                        || (!report.away()
+                                && answer.map(asked -> asked.response().isPresent()).orElse(true));
+        Optional<NodeUsage> usage = report.usage().filter(_ -> answers);
+        return new ListedNode(
+                report.node().name(),
+                report.node().zone(),
+                state(report, answers),
+                report.replicas(),
+                counts.map(ReplicaCounts::leads).orElse(answers ? report.leads() : 0),
+                report.node().roles().roles().stream().map(NodeRole::word).toList(),
+                unlessEmpty(report.node().rack()),
+                usage.filter(told -> told.diskBytes() > 0)
+                        .map(told -> new NodeCall.Disk(told.freeBytes(), told.diskBytes())),
+                usage.map(told -> (long) told.loadPercent()),
+                Optional.of(answers),
+                counts.map(told -> new NodeCall.CountedReplicas(told.whole(), told.damaged())));
+    }
+
+    private static NodeState state(NodeReport report, boolean answers) {
+        if (report.node().leaves()) {
+            return report.replicas() == 0 ? NodeState.DRAINED : NodeState.DRAINING;
+        }
+        return answers && !report.away() ? NodeState.ACTIVE : NodeState.AWAY;
+    }
+
+    private static Optional<ReplicaCounts> counts(NodeAnswer answer) {
+        return answer.response()
+                .filter(ReplicaCounts.class::isInstance)
+                .map(ReplicaCounts.class::cast);
+    }
+}

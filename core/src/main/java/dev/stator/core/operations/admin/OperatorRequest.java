@@ -1,0 +1,45 @@
+package dev.stator.core.operations.admin;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.CapacityCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.OperatorCall;
+import dev.stator.model.admin.ScrubCall;
+import dev.stator.model.admin.WatchCall;
+
+/** An operator's call, with its row of the catalogue. */
+public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
+    @Override
+    public void start(OperationContext context) {
+        switch (call) {
+            case NodeCall.ListNodes list -> NodeListing.list(list, context);
+            case NodeCall.DrainNode drain -> NodeListing.drain(drain, context);
+            case NodeCall.RemoveNode remove -> NodeListing.remove(remove, context);
+            case NodeCall.ReplaceNode replace -> NodeListing.replace(replace, context);
+            case NodeCall.ListEvents list -> NodeListing.events(list, context);
+            case GroupCall.ListGroups list -> GroupListing.list(list, context);
+            case GroupCall.ListPartitions list -> PartitionListing.list(list, context);
+            case GroupCall.DescribeHeat describe -> PartitionListing.heat(describe, context);
+            case ScrubCall.ListScrubs list -> ScrubListing.list(list, context);
+            case WatchCall.DescribeAvailability describe ->
+                    WatchOperations.describe(describe, context);
+            case WatchCall.ListAlarms list -> AlarmListing.list(list, context);
+            case CapacityCall.DescribeCapacity describe ->
+                    CapacityListing.describe(describe, context);
+            case CapacityCall.ConfigureThrottling configure ->
+                    ThrottlingOperations.configure(configure, context);
+            case ArchiveCall.DescribeArchive describe ->
+                    ArchiveOperations.describe(describe, context);
+            case ArchiveCall.AcceptLoss accept -> ArchiveOperations.accept(accept, context);
+            case JobCall.ListJobs list -> JobOperations.list(list, context);
+            case JobCall.CancelJob cancel -> JobOperations.cancel(cancel, context);
+            case JobCall.RestoreArchivedTable restore -> JobOperations.restore(restore, context);
+            case JobCall.RestoreCluster restore -> ClusterRestoreOperation.start(restore, context);
+        }
+    }
+}

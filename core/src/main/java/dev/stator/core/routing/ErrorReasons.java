@@ -1,0 +1,27 @@
+package dev.stator.core.routing;
+
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.admin.ErrorReason;
+import dev.stator.model.error.ApiError;
+import java.util.List;
+import java.util.Optional;
+
+/** Names the errors that a tool must tell from others of their type. */
+public final class ErrorReasons {
+    private static final List<ApiError> OF_LEVEL =
+            List.of(
+                    FeatureLevel.NO_ARCHIVE_YET,
+                    FeatureLevel.NO_RESTORES_YET,
+                    FeatureLevel.NO_THROTTLING_YET,
+                    FeatureLevel.NO_INSIGHTS_YET,
+                    FeatureLevel.NO_REPLACEMENT_YET);
+
+    private ErrorReasons() {}
+
+    public static Optional<ErrorReason> of(ApiError error) {
+        if (error.equals(Failures.NO_CONTROL_PLANE)) {
+            return Optional.of(ErrorReason.NO_QUORUM);
+        }
+        return OF_LEVEL.contains(error) ? Optional.of(ErrorReason.FEATURE_LEVEL) : Optional.empty();
+    }
+}

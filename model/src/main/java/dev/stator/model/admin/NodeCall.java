@@ -1,0 +1,74 @@
+package dev.stator.model.admin;
+
+import dev.stator.generator.Default;
+import dev.stator.generator.Inline;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The calls that list and change the nodes of a cluster. */
+public sealed interface NodeCall<A> extends OperatorCall<A> {
+    /**
+     * @param withoutControlPlane asks only whom the node hears, which needs no quorum
+     */
+    record ListNodes(@Default("false") boolean withoutControlPlane) implements NodeCall<Nodes> {}
+
+    /** Lets a node lose its replicas to others, or get some again. */
+    record DrainNode(String nodeName, @Default("true") boolean drain) implements NodeCall<Nodes> {}
+
+    /** Takes a drained node out of the cluster. */
+    record RemoveNode(String nodeName) implements NodeCall<Nodes> {}
+
+    /** Gives the replicas of a dead node to others at once. */
+    record ReplaceNode(String nodeName) implements NodeCall<Nodes> {}
+
+    /**
+     * @param heardBy the node whose view this is, where the control plane was not asked
+     */
+    record Nodes(List<ListedNode> nodes, Optional<String> heardBy) {}
+
+    /**
+     * @param replicas that it has, or is to have
+     * @param leads of so many groups
+     * @param answers whether it has answered during this call; the first releases do not tell that
+     */
+    record ListedNode(
+            String name,
+            String zone,
+            NodeState state,
+            long replicas,
+            long leads,
+            @Default("[]") List<String> roles,
+            Optional<String> rack,
+            @Inline Optional<Disk> disk,
+            Optional<Long> loadPercent,
+            Optional<Boolean> answers,
+            @Inline Optional<CountedReplicas> counted) {
+        public boolean isAnswering() {
+            return answers.orElse(state != NodeState.AWAY);
+        }
+    }
+
+    enum NodeState {
+        ACTIVE,
+        /** It answers nothing. */
+        AWAY,
+        /** It loses its replicas to others. */
+        DRAINING,
+        /** It has none left, and can be shut down. */
+        DRAINED
+    }
+
+    record Disk(long freeBytes, long diskBytes) {}
+
+    /** What a node has said of its own replicas. */
+    record CountedReplicas(long wholeReplicas, long damagedReplicas) {}
+
+    /** Asks what has become of nodes and groups. */
+    record ListEvents() implements NodeCall<Events> {}
+
+    /** The latest comes last. */
+    record Events(List<ListedEvent> events) {}
+
+    record ListedEvent(Instant time, String event) {}
+}

@@ -1,0 +1,104 @@
+package dev.stator.model.admin;
+
+import dev.stator.generator.Default;
+import dev.stator.generator.Inline;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+
+/** The calls about availability and alarms. They need no quorum. Times are seconds since 1970. */
+public sealed interface WatchCall<A> extends OperatorCall<A> {
+    /**
+     * An empty text selects all.
+     *
+     * @param from a negative one counts back from the router's present
+     * @param subjects how many subjects are listed at most
+     */
+    record DescribeAvailability(
+            Optional<Long> from,
+            Optional<Long> to,
+            Optional<Integer> stepSeconds,
+            @Default("\"SERVER\"") String measure,
+            @Default("\"\"") String account,
+            @Default("\"\"") String name,
+            @Default("\"\"") String node,
+            @Default("20") int subjects)
+            implements WatchCall<Availability> {}
+
+    /**
+     * @param leaderlessSeconds the part of the silence that is due to partitions without a leader;
+     *     earlier releases do not measure it
+     */
+    record Availability(
+            long from,
+            long to,
+            long stepSeconds,
+            double objective,
+            Optional<Long> incompleteBefore,
+            @Inline Tallies total,
+            BigDecimal measuredSeconds,
+            BigDecimal silentSeconds,
+            Optional<BigDecimal> leaderlessSeconds,
+            List<Point> points,
+            List<MeasuredSubject> subjects,
+            List<Silence> silences,
+            List<MeasuredNode> nodes) {}
+
+    record Tallies(Tally reads, Tally writes) {}
+
+    /**
+     * @param quality empty without requests
+     */
+    record Tally(long requests, long failed, long throttled, @Inline Optional<Quality> quality) {}
+
+    record Quality(double availability, double p50Millis, double p99Millis) {}
+
+    record Point(
+            long time,
+            @Inline Tallies tallies,
+            BigDecimal silentSeconds,
+            BigDecimal partlySilentSeconds) {}
+
+    /** A table, an application, or a target of canaries. */
+    record MeasuredSubject(String account, String name, @Inline Tallies tallies) {}
+
+    /**
+     * @param cause only that of a single node has one
+     */
+    record Silence(BigDecimal from, BigDecimal to, Optional<String> cause) {}
+
+    record MeasuredNode(
+            @Inline AskedNode asked,
+            boolean router,
+            boolean damaged,
+            @Inline Tallies tallies,
+            BigDecimal silentSeconds,
+            List<Silence> silences) {}
+
+    /**
+     * @param answer ANSWERED, NO_ANSWER, or OLDER for a node below the feature level
+     */
+    record AskedNode(String name, String answer) {}
+
+    record ListAlarms() implements WatchCall<Alarms> {}
+
+    /**
+     * @param alarms those that fire, the worst first
+     */
+    record Alarms(List<Alarm> alarms, List<Alarm> ended, List<AskedNode> nodes) {}
+
+    /**
+     * @param node the first node that has raised it
+     * @param nodes all of them; earlier releases list the alarm once for each
+     */
+    record Alarm(
+            String name,
+            String severity,
+            String subject,
+            String node,
+            @Default("[]") List<String> nodes,
+            long since,
+            Optional<Long> until,
+            String message,
+            String page) {}
+}

@@ -1,0 +1,34 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.admin.ArchiveOperations;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+
+/**
+ * Sends the messages of an operator's call through a router, and answers with auto-admin's own
+ * records. The checkers need what the call's answer leaves out, such as the archivist's tenure.
+ */
+record Inquiry(Operation operation, AdminRequest message) implements ApiRequest {
+    record Told(AdminResponse response) implements ApiResponse {}
+
+    @Override
+    public void start(OperationContext context) {
+        if (message instanceof AdminRequest.DescribeArchive(boolean checksObjects)) {
+            ArchiveOperations.ask(
+                    checksObjects,
+                    context,
+                    (archive, _) -> context.answer(new Told(new AdminResponse.Archive(archive))));
+        } else {
+            ControlPlane.forward(
+                    context,
+                    message,
+                    AdminResponse.class,
+                    response -> context.answer(new Told(response)));
+        }
+    }
+}
