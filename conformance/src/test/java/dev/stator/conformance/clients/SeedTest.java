@@ -170,6 +170,23 @@ class SeedTest {
     }
 
     @Test
+    void aSeedThatWasInterruptedAfterItsTimeToLiveGoesOn() throws Exception {
+        write(
+                "visits.json",
+                """
+                {"TableName":"visits","BillingMode":"PAY_PER_REQUEST",
+                 "TimeToLiveSpecification":{"AttributeName":"ends","Enabled":true},
+                 "KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],
+                 "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"}]}
+                """);
+        start(client -> {});
+        Path notes = directory.resolve("data/seed");
+        Files.writeString(notes, Files.readString(notes).replace("done visits\n", ""));
+        assertThat(notes).content().doesNotContain("done visits");
+        start(client -> assertThat(notes).content().contains("done visits"));
+    }
+
+    @Test
     void tablesOfATemplateAreReadyWithTheirIndexes() throws Exception {
         write(
                 "template.yaml",
