@@ -165,10 +165,10 @@ public final class ClientConnection implements AutoCloseable {
                                     ? authority
                                     : authority + (isEncrypted ? ":443" : ":80"));
             plain.setTcpNoDelay(true);
-            plain.connect(
-                    isForwarded && proxy.address() instanceof InetSocketAddress way
-                            ? new InetSocketAddress(way.getHostString(), way.getPort())
-                            : peer.resolve());
+            // Java opens a tunnel over a second socket, which only these timeouts end.
+            int millis = Math.toIntExact(timeout.toMillis());
+            plain.setSoTimeout(millis);
+            plain.connect(addressOf(peer), millis);
             if (isEncrypted && route == Route.OWN_NODE) {
                 socket =
                         ValidCertificates.SOCKETS.createSocket(
@@ -182,6 +182,17 @@ public final class ClientConnection implements AutoCloseable {
                 tls.setSSLParameters(parameters);
                 socket = tls;
             }
+        }
+
+        private InetSocketAddress addressOf(Endpoint peer) throws IOException {
+            if (proxy.type() != Proxy.Type.HTTP
+                    || !(proxy.address() instanceof InetSocketAddress way)) {
+                return peer.resolve();
+            }
+            // A proxy may allow hosts by their names.
+            return isForwarded
+                    ? new InetSocketAddress(way.getHostString(), way.getPort())
+                    : InetSocketAddress.createUnresolved(peer.host(), peer.port());
         }
 
         void send(Map<String, String> headers, byte[] body) throws IOException {

@@ -136,6 +136,33 @@ class ClientConnectionTest {
     }
 
     @Test
+    void aTunnelNamesTheHostAndASilentProxyEndsTheCall() throws IOException {
+        ProxySelector usual = ProxySelector.getDefault();
+        ProxySelector.setDefault(
+                ProxySelector.of(
+                        InetSocketAddress.createUnresolved("127.0.0.1", peer.getLocalPort())));
+        String authority = "localhost:" + peer.getLocalPort();
+        try (ClientConnection tunnelled =
+                new ClientConnection(
+                        URI.create("https://" + authority),
+                        Route.EXTERNAL,
+                        Duration.ofSeconds(1),
+                        ANSWER_BYTES_MAX)) {
+            assertThatThrownBy(() -> tunnelled.post(Map.of(), new byte[0]))
+                    .isInstanceOf(SocketTimeoutException.class);
+        } finally {
+            ProxySelector.setDefault(usual);
+        }
+
+        try (Socket asked = peer.accept()) {
+            assertThat(
+                            new BufferedReader(new InputStreamReader(asked.getInputStream(), UTF_8))
+                                    .readLine())
+                    .isEqualTo("CONNECT " + authority + " HTTP/1.1");
+        }
+    }
+
+    @Test
     void anExternalCertificateMustBeTrustedAndNameTheHost(@TempDir Path directory)
             throws Exception {
         Certificates.make(directory, "peer", "EC");
