@@ -10,6 +10,8 @@ import java.util.Optional;
 public final class ErrorReasons {
     private static final List<ApiError> OF_LEVEL =
             List.of(
+                    FeatureLevel.NO_CHANGE_OF_NODES_YET,
+                    FeatureLevel.NO_SPLITS_YET,
                     FeatureLevel.NO_ARCHIVE_YET,
                     FeatureLevel.NO_RESTORES_YET,
                     FeatureLevel.NO_THROTTLING_YET,

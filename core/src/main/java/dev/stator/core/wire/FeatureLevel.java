@@ -173,7 +173,7 @@ public final class FeatureLevel {
                     "Tags and policies of streams are not available before all nodes of the cluster run"
                             + " a version of Stator that has them");
 
-    private static final ApiError NO_CHANGE_OF_NODES_YET =
+    public static final ApiError NO_CHANGE_OF_NODES_YET =
             new ApiError.Validation(
                     "The nodes of the cluster cannot be listed and changed before all of them run a"
                             + " version of Stator that can do it");
@@ -199,7 +199,7 @@ public final class FeatureLevel {
                     "Nodes cannot be replaced before all nodes of the cluster run a version of Stator"
                             + " that can: drain the node instead");
 
-    private static final ApiError NO_SPLITS_YET =
+    public static final ApiError NO_SPLITS_YET =
             new ApiError.Validation(
                     "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
                             + " that splits them");

@@ -171,8 +171,7 @@ final class JsonEmitter {
                     "%s -> %s.list(%s, %s)"
                             .formatted(json, reader, json, reading(element, depth + 1));
             case Shape.MapOf(TypeMirror _, TypeMirror entry) ->
-                    "%s -> %s.of(%s).rest(%s)"
-                            .formatted(json, reader, json, reading(entry, depth + 1));
+                    "%s -> %s.map(%s, %s)".formatted(json, reader, json, reading(entry, depth + 1));
             default -> reader + "::" + JsonSchema.scalar(type).orElseThrow().reader();
         };
     }

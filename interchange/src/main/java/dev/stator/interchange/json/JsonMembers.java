@@ -76,6 +76,15 @@ final class JsonMembers {
         return as(Json.Arr.class, json).elements().stream().map(reader).toList();
     }
 
+    /** In a map a null is no missing member, but a value of the wrong type. */
+    static <T> SequencedMap<String, T> map(Json json, Function<Json, T> reader) {
+        JsonMembers entries = of(json);
+        if (entries.unread.size() < as(Json.Obj.class, json).members().size()) {
+            throw new IllegalArgumentException();
+        }
+        return entries.rest(reader);
+    }
+
     static String string(Json json) {
         return as(Json.Text.class, json).value();
     }
@@ -85,6 +94,9 @@ final class JsonMembers {
     }
 
     static boolean bool(Json json) {
+        if (json instanceof Json.Text(String word)) {
+            return TruthWords.valueOf(word).orElseThrow(IllegalArgumentException::new);
+        }
         return switch (as(Json.Raw.class, json).literal()) {
             case "true" -> true;
             case "false" -> false;

@@ -80,6 +80,24 @@ class OperatorCallJsonTest {
     }
 
     @Test
+    void aWordStandsForATruthValue() {
+        Json call = Json.parse("{\"NodeName\":\"a\",\"Drain\":\"No\"}");
+        assertThat(OperatorCallJson.readCall("DrainNode", call))
+                .isEqualTo(new DrainNode("a", false));
+    }
+
+    @Test
+    void aNullInAMapIsRefused() {
+        Json call = Json.parse("{\"PassesAfter\":{\"7\":null}}");
+        assertThatThrownBy(() -> OperatorCallJson.readCall("ListScrubs", call))
+                .isInstanceOfSatisfying(
+                        ApiException.class,
+                        e ->
+                                assertThat(e.error().message())
+                                        .isEqualTo("PassesAfter has the wrong type or form"));
+    }
+
+    @Test
     void theConsoleHasTheTypesOfTheRecords() throws IOException {
         String found = Files.readString(CONSOLE_TYPES);
         String expected = OperatorCallTypeScript.declarations();

@@ -1,6 +1,7 @@
 package dev.stator.server.json;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.TruthWords;
 import dev.stator.model.Bytes;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiError;
@@ -8,7 +9,6 @@ import dev.stator.model.error.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -271,11 +271,8 @@ final class RequestReader {
     }
 
     private boolean boolWord(String word) {
-        return switch (word.toLowerCase(Locale.ROOT)) {
-            case "true", "t", "yes", "y", "1" -> true;
-            case "false", "f", "no", "n", "0" -> false;
-            default -> throw typeError("Unexpected token received from parser");
-        };
+        return TruthWords.valueOf(word)
+                .orElseThrow(() -> typeError("Unexpected token received from parser"));
     }
 
     /**

@@ -103,10 +103,14 @@ public final class Seed {
     }
 
     private boolean isInForce(ApiRequest timeToLive, String table) throws InterruptedException {
-        return timeToLive instanceof UpdateTimeToLiveRequest wanted
-                && calls.call(new DescribeTimeToLiveRequest(table))
-                        instanceof DescribeTimeToLiveRequest.Response told
-                && told.attributeName().equals(Optional.of(wanted.attributeName()));
+        try {
+            return timeToLive instanceof UpdateTimeToLiveRequest wanted
+                    && calls.call(new DescribeTimeToLiveRequest(table))
+                            instanceof DescribeTimeToLiveRequest.Response told
+                    && told.attributeName().equals(Optional.of(wanted.attributeName()));
+        } catch (ApiException e) {
+            return false; // The failure of the update is reported.
+        }
     }
 
     private void create(TableDefinition table) throws InterruptedException, SeedException {

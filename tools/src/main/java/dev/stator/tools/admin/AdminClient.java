@@ -139,11 +139,15 @@ public record AdminClient(WaitingClient client) {
             groups().forEach(health::add);
             try {
                 health.add(scrubs(Map.of(), false));
+            } catch (UnsupportedCallException e) {
+                // A cluster of an earlier version has no scrub.
+            }
+            try {
                 if (judgesArchive) {
                     health.addArchive(ask(new DescribeArchive(false)));
                 }
             } catch (UnsupportedCallException e) {
-                // A cluster of an earlier version has neither a scrub nor an archive.
+                // A cluster of an earlier version has no archive.
             }
             return health;
         } catch (NoQuorumException e) {
