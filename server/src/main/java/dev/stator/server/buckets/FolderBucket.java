@@ -4,11 +4,11 @@ import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.Shown;
 import dev.stator.model.Utf8;
+import dev.stator.storage.archive.objects.CallBuffer;
 import dev.stator.storage.archive.objects.DirectoryCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
@@ -48,9 +48,6 @@ final class FolderBucket implements Bucket {
 
     /** Files that are being written have names that begin so. Lists leave them out. */
     private static final String INCOMING = ".stator-incoming-";
-
-    /** The JDK keeps a buffer of the size of each thread's largest transfer beside the heap. */
-    private static final int TRANSFER_BYTES = 256 << 10;
 
     private final Path root;
     private final String name;
@@ -153,31 +150,34 @@ final class FolderBucket implements Bucket {
     @Override
     public byte[] read(Listed object, long offset, int length) throws IOException {
         BucketException.checkKey(object.key());
-        return inFolderOf(object.key(), false, folder -> read(folder, object, offset, length))
-                .orElseThrow(() -> BucketException.changed(object.key()));
+        try (CallBuffer buffer = new CallBuffer()) {
+            return inFolderOf(
+                            object.key(),
+                            false,
+                            folder -> fill(buffer, folder, object, offset, length))
+                    .orElseThrow(() -> BucketException.changed(object.key()))
+                    .bytes();
+        }
     }
 
-    private byte[] read(SecureDirectoryStream<Path> folder, Listed object, long offset, int length)
+    private CallBuffer fill(
+            CallBuffer buffer,
+            SecureDirectoryStream<Path> folder,
+            Listed object,
+            long offset,
+            int length)
             throws IOException {
         checkUnchanged(folder, object);
-        byte[] bytes = new byte[length];
         try (SeekableByteChannel file =
                 folder.newByteChannel(
                         fileOf(object.key()),
                         Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
-            file.position(offset);
-            for (int at = 0; at < length; ) {
-                int read =
-                        file.read(
-                                ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES, length - at)));
-                if (read < 0) {
-                    throw BucketException.changed(object.key());
-                }
-                at += read;
+            if (!buffer.readFrom(file.position(offset), length)) {
+                throw BucketException.changed(object.key());
             }
         }
         checkUnchanged(folder, object);
-        return bytes;
+        return buffer;
     }
 
     private void checkUnchanged(SecureDirectoryStream<Path> folder, Listed object)
@@ -191,14 +191,16 @@ final class FolderBucket implements Bucket {
     @Override
     public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
         BucketException.checkKey(key);
-        if (inFolderOf(key, true, folder -> write(folder, key, content)).isEmpty()) {
-            throw new BucketException(
-                    TransferFailure.BUCKET_ERROR,
-                    "The key '" + Shown.text(key) + "' needs a folder where a file is");
+        try (CallBuffer buffer = new CallBuffer(content)) {
+            if (inFolderOf(key, true, folder -> write(folder, key, buffer)).isEmpty()) {
+                throw new BucketException(
+                        TransferFailure.BUCKET_ERROR,
+                        "The key '" + Shown.text(key) + "' needs a folder where a file is");
+            }
         }
     }
 
-    private Path write(SecureDirectoryStream<Path> folder, String key, byte[] content)
+    private Path write(SecureDirectoryStream<Path> folder, String key, CallBuffer content)
             throws IOException {
         Path target = fileOf(key);
         if (attributesOf(folder, target, key)
@@ -214,14 +216,7 @@ final class FolderBucket implements Bucket {
                         incoming,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
             try {
-                for (int at = 0; at < content.length; ) {
-                    at +=
-                            file.write(
-                                    ByteBuffer.wrap(
-                                            content,
-                                            at,
-                                            Math.min(TRANSFER_BYTES, content.length - at)));
-                }
+                content.writeTo(file);
                 ((FileChannel) file).force(true);
                 folder.move(incoming, folder, target);
             } catch (IOException e) {

@@ -12,8 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * call.
  */
 public final class DirectoryCalls {
-    /** While so many calls are left behind with their buffers, no other one begins. */
-    static final int ABANDONED_MAX = 4;
+    /**
+     * While so many calls are left behind, no other one begins. A cluster has fewer unfinished
+     * jobs, and a call holds little of its {@link CallBuffer}.
+     */
+    static final int ABANDONED_MAX = 400;
 
     /** Tells for each name whether the call that was left behind is still running. */
     private final Map<String, AtomicBoolean> abandoned = new ConcurrentHashMap<>();

@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -23,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -42,9 +42,6 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     /** A delete removes empty directories, also one that a create has just made. */
     private static final int LINK_ATTEMPTS_MAX = 10;
-
-    /** The JDK keeps a buffer of the size of each thread's largest transfer beside the heap. */
-    private static final int TRANSFER_BYTES = 256 << 10;
 
     private final Path root;
     private final Path incoming;
@@ -91,10 +88,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private static void write(Path file, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE)) {
-            for (int at = 0; at < bytes.length; ) {
-                int length = Math.min(TRANSFER_BYTES, bytes.length - at);
-                at += channel.write(ByteBuffer.wrap(bytes, at, length));
-            }
+            new CallBuffer(bytes).writeTo(channel);
             channel.force(true);
         }
     }
@@ -141,29 +135,34 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public byte[] read(String name) throws IOException {
         ObjectNames.check(name);
-        return calls.make(name, () -> readAll(name));
-    }
-
-    private byte[] readAll(String name) throws IOException {
-        try (FileChannel channel = open(name)) {
-            long size = channel.size();
-            if (size > OBJECT_BYTES_MAX) {
-                throw DamagedObjectException.tooLarge(name, size);
-            }
-            return read(channel, name, 0, (int) size);
-        }
+        return read(name, 0, OptionalInt.empty());
     }
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
         ObjectNames.checkRange(name, offset, length);
-        return calls.make(
-                name,
-                () -> {
-                    try (FileChannel channel = open(name)) {
-                        return read(channel, name, offset, length);
-                    }
-                });
+        return read(name, offset, OptionalInt.of(length));
+    }
+
+    private byte[] read(String name, long offset, OptionalInt length) throws IOException {
+        try (CallBuffer buffer = new CallBuffer()) {
+            return calls.make(name, () -> fill(buffer, name, offset, length)).bytes();
+        }
+    }
+
+    /** Without a length, reads the entire object. */
+    private CallBuffer fill(CallBuffer buffer, String name, long offset, OptionalInt length)
+            throws IOException {
+        try (FileChannel channel = open(name)) {
+            long size = length.isPresent() ? length.getAsInt() : channel.size();
+            if (length.isEmpty() && size > OBJECT_BYTES_MAX) {
+                throw DamagedObjectException.tooLarge(name, size);
+            }
+            if (!buffer.readFrom(channel.position(offset), (int) size)) {
+                throw DamagedObjectException.endsBefore(name, offset + size);
+            }
+            return buffer;
+        }
     }
 
     private FileChannel open(String name) throws IOException {
@@ -173,20 +172,6 @@ public final class DirectoryObjectStore implements ObjectStore {
             checkPresent();
             throw new MissingObjectException(name);
         }
-    }
-
-    private static byte[] read(FileChannel channel, String name, long offset, int length)
-            throws IOException {
-        byte[] bytes = new byte[length];
-        for (int at = 0; at < length; ) {
-            ByteBuffer part = ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES, length - at));
-            int read = channel.read(part, offset + at);
-            if (read < 0) {
-                throw DamagedObjectException.endsBefore(name, offset + length);
-            }
-            at += read;
-        }
-        return bytes;
     }
 
     @Override

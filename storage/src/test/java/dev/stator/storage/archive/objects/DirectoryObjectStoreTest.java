@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,18 +31,22 @@ class DirectoryObjectStoreTest {
     void aJobLeavesACallThatHangsBehindUpToABound() throws Exception {
         ObjectStore store = new DirectoryObjectStore(directory);
         store.create("sound", BYTES);
+        String makesPipes = "seq -f pipe%g 0 " + DirectoryCalls.ABANDONED_MAX + " | xargs mkfifo";
+        assertThat(
+                        new ProcessBuilder("sh", "-c", makesPipes)
+                                .directory(directory.toFile())
+                                .start()
+                                .waitFor())
+                .isZero();
         for (int i = 0; i < DirectoryCalls.ABANDONED_MAX; i++) {
             assertThat(store.read("sound")).isEqualTo(BYTES);
             String name = "pipe" + i;
-            assertThat(
-                            new ProcessBuilder("mkfifo", directory.resolve(name).toString())
-                                    .start()
-                                    .waitFor())
-                    .isZero();
             StoreCalls calls = new StoreCalls(() -> 0);
             FutureTask<byte[]> read = new FutureTask<>(() -> store.read(name, 0, 1));
+            Set<Thread> earlier = callingThreads();
             Thread.ofPlatform().daemon().start(() -> calls.run(read));
-            while (threadsInOpen() <= i) {
+            while (callingThreads().stream()
+                    .noneMatch(thread -> !earlier.contains(thread) && isInOpen(thread))) {
                 Thread.onSpinWait();
             }
 
@@ -59,10 +65,15 @@ class DirectoryObjectStoreTest {
         }
     }
 
-    private static long threadsInOpen() {
-        return Thread.getAllStackTraces().values().stream()
-                .filter(stack -> Arrays.toString(stack).contains("DirectoryObjectStore.open"))
-                .count();
+    private static Set<Thread> callingThreads() {
+        Thread[] threads = new Thread[2 * Thread.activeCount()];
+        return Arrays.stream(threads, 0, Thread.enumerate(threads))
+                .filter(thread -> thread.getName().equals("directory-call"))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isInOpen(Thread thread) {
+        return Arrays.toString(thread.getStackTrace()).contains("DirectoryObjectStore.open");
     }
 
     @Test
