@@ -58,9 +58,12 @@ final class HostProcess {
                                     Program.command(
                                             program,
                                             "test-host",
-                                            "--cors="
+                                            "--allowed-origins="
                                                     + System.getProperty(
-                                                            "stator.testing.cors", "*")))
+                                                            "stator.testing.allowedOrigins", "*"),
+                                            "--allowed-hosts="
+                                                    + System.getProperty(
+                                                            "stator.testing.allowedHosts", "")))
                             .redirectError(log.toFile())
                             .start();
             answers = process.inputReader(StandardCharsets.UTF_8);

@@ -103,6 +103,7 @@ class PackagesTest {
                 asNobody(stator, "start", "--port", "0", "--metrics-port", "0");
         try (Program again = Program.serve(home, startWithMetrics, Map.of())) {
             again.readTheItem();
+            again.showTheManual();
         }
         assertThat(Program.run(home, asNobody(stator, "certificates", "alpha"), Map.of()))
                 .contains("alpha.crt");
@@ -139,6 +140,21 @@ class PackagesTest {
         assertThat(bundled).containsExactlyInAnyOrderElementsOf(named);
         assertThat(names(archive.resolve("licenses")))
                 .hasSameElementsAs(matches("(?<=licenses/)[\\w.-]+\\.txt", notices));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"linux-x64", "portable"})
+    void theManualIsThereAndItsLinksStayInside(String kind) throws IOException {
+        Path docs = packages.resolve(kind).resolve("docs");
+        try (Stream<Path> sources = Files.walk(ROOT.resolve("docs"))) {
+            for (Path source : sources.filter(file -> file.toString().endsWith(".md")).toList()) {
+                Path page = docs.resolve(ROOT.resolve("docs").relativize(source));
+                for (String link :
+                        matches("(?<=\\]\\()[\\w./-]+(?=[#)])", Files.readString(page))) {
+                    assertThat(page.resolveSibling(link)).as("a link of %s", page).exists();
+                }
+            }
+        }
     }
 
     @Test
@@ -228,6 +244,8 @@ class PackagesTest {
         try (Program server = serveInImage(files, "/data", "start --port 0")) {
             server.serveOneItem();
             runInImage(files, "/opt/stator/lib/healthy " + server.port());
+            server.showTheManual();
+            runInImage(files, "test -r /opt/stator/docs/README.md");
         }
         // As the start script for Kubernetes does.
         runInImage(files, "getent ahosts 127.0.0.1 | grep -q '^127.0.0.1 '");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -109,6 +110,12 @@ final class Program implements AutoCloseable {
             Map<String, AttributeValue> key = Map.of("artist", AttributeValue.fromS("Acme"));
             assertThat(client.getItem(get -> get.tableName("music").key(key)).item())
                     .isEqualTo(ITEM);
+        }
+    }
+
+    void showTheManual() throws IOException {
+        try (InputStream page = endpoint.resolve("/console/manual/").toURL().openStream()) {
+            assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains("<h1 id=");
         }
     }
 

@@ -88,10 +88,10 @@ final class Announcement {
     }
 
     private static void warnOfPages(ClientAccess access, List<String> lines) {
-        if (access.credentials().isEmpty() && access.cors().allowsAny()) {
+        if (access.credentials().isEmpty() && access.origins().allowsAny()) {
             lines.add(
                     lines.size() - 1,
-                    "  browsers  any web page can reach the tables; limit that with --cors, or the key 'cors'");
+                    "  WARNING   any web page can reach the tables; limit that with --allowed-origins, or the key 'allowedOrigins'");
         }
     }
 

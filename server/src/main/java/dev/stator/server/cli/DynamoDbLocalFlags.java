@@ -78,7 +78,8 @@ final class DynamoDbLocalFlags {
             case "-dbPath" -> dbPath(value(flag, attached));
             case "-help", "-version" -> translated.add("-" + flag);
             case "-jar" -> jar(value(flag, attached));
-            case "-cors" -> translated.add("--cors=" + value(flag, attached));
+            case "-cors" ->
+                    translated.add(Setting.ALLOWED_ORIGINS.flag() + "=" + value(flag, attached));
             case "-delayTransientStatuses" ->
                     notes.accept(flag + " has no effect: a table is ACTIVE as soon as it serves");
             case "-sharedDb",

@@ -32,7 +32,8 @@ final class TestHostCommand implements Callable<Integer> {
 
     private final ServerLauncher launcher;
     private final Console console;
-    private final SettingFlags flags = new SettingFlags(List.of(Setting.CORS));
+    private final SettingFlags flags =
+            new SettingFlags(List.of(Setting.ALLOWED_ORIGINS, Setting.ALLOWED_HOSTS));
     private final Map<String, RunningServer> running = new HashMap<>();
 
     TestHostCommand(ServerLauncher launcher, Console console) {

@@ -22,7 +22,8 @@ public record ClientAccess(
         Optional<String> region,
         Optional<TlsFiles> tls,
         boolean console,
-        WebOrigins cors) {
+        WebOrigins origins,
+        HostNames hosts) {
     public static final String DEFAULT_REGION = "us-east-1";
 
     private static final int REGION_LENGTH_MAX = 40;
@@ -41,7 +42,7 @@ public record ClientAccess(
             Optional<Path> credentialsFile,
             Optional<String> region,
             Optional<TlsFiles> tls) {
-        this(credentials, credentialsFile, region, tls, true, WebOrigins.ANY);
+        this(credentials, credentialsFile, region, tls, true, WebOrigins.ANY, HostNames.NONE);
     }
 
     /** Reads the file of credentials, if the settings name one. */
@@ -53,21 +54,25 @@ public record ClientAccess(
                 settings.get(Setting.REGION),
                 settings.get(Setting.TLS),
                 settings.get(Setting.CONSOLE),
-                settings.get(Setting.CORS));
+                settings.get(Setting.ALLOWED_ORIGINS),
+                settings.get(Setting.ALLOWED_HOSTS));
     }
 
     public ClientAccess withoutConsole() {
-        return new ClientAccess(credentials, credentialsFile, region, tls, false, cors);
+        return new ClientAccess(credentials, credentialsFile, region, tls, false, origins, hosts);
     }
 
     /**
-     * Returns the test of a browser's Host header. A loopback address is all that protects a server
-     * without credentials, and any site can point its own name there (DNS rebinding).
+     * Returns the test of a Host header. A loopback address is all that protects a server without
+     * credentials, and any site can point its own name there (DNS rebinding). Other servers test
+     * names only if some are listed.
      */
-    public Predicate<String> browserHosts(Endpoint listener) {
+    public Predicate<String> hostsAt(Endpoint listener) {
         InetAddress address = listener.resolve().getAddress();
-        boolean isChecked = credentials.isEmpty() && address != null && address.isLoopbackAddress();
-        return host -> !isChecked || cors.knowsHost(host, listener.host());
+        boolean isExposed = credentials.isEmpty() && address != null && address.isLoopbackAddress();
+        return isExposed || !hosts.listed().isEmpty()
+                ? header -> hosts.accepts(header, listener.host())
+                : _ -> true;
     }
 
     /** The region of the cluster, where nobody says which. */

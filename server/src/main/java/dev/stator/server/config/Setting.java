@@ -159,12 +159,20 @@ public final class Setting<T> {
                     .help(
                             "Accept these access keys only. Each has an accessKeyId and a secretAccessKey, and may have account, sessionToken, expires and operator.")
                     .orElse(List.of(), "every key is accepted");
-    public static final Setting<WebOrigins> CORS =
-            key("cors", Parsers.ORIGINS)
-                    .flag("--cors")
+    public static final Setting<WebOrigins> ALLOWED_ORIGINS =
+            key("allowedOrigins", Parsers.ORIGINS)
+                    .flag("--allowed-origins")
                     .help(
                             "Let only web pages of these origins call the API, with commas between them; or none. * is every page.")
                     .orElse("*");
+    public static final Setting<HostNames> ALLOWED_HOSTS =
+            key("allowedHosts", Parser.words("NAMES", HostNames::parse))
+                    .flag("--allowed-hosts")
+                    .help(
+                            "Answer only under local host names and these, such as that of a proxy. *.example.com is every subdomain, * every name.")
+                    .orElse(
+                            HostNames.NONE,
+                            "local names on a loopback address without credentials, otherwise every name");
     public static final Setting<Boolean> CONSOLE =
             key("console", Parsers.SWITCH).help("Serve the console.").orElse("true");
 

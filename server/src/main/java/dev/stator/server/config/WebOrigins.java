@@ -1,6 +1,5 @@
 package dev.stator.server.config;
 
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -8,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setting {@code cors}: the origins whose pages may call the API.
+ * The setting {@code allowedOrigins}: the origins whose pages may call the API.
  *
  * @param allowsAny whether the list has {@code *}, which names no host
  */
@@ -74,26 +73,5 @@ public record WebOrigins(boolean allowsAny, List<Origin> listed) {
     public boolean allows(String origin) {
         Origin page = allowsAny ? null : Origin.parse(origin);
         return allowsAny || (page != null && listed.stream().anyMatch(entry -> entry.covers(page)));
-    }
-
-    /**
-     * Returns whether a Host header is local, listed, or the name that the server listens on. No
-     * name is looked up: its owner decides what it resolves to.
-     */
-    boolean knowsHost(String header, String ownName) {
-        Origin named = Origin.parse(header);
-        return named != null
-                && (isLocal(named.host)
-                        || named.host.equalsIgnoreCase(ownName)
-                        || listed.stream().anyMatch(entry -> entry.hasHost(named.host)));
-    }
-
-    private static boolean isLocal(String host) {
-        try {
-            InetAddress address = InetAddress.ofLiteral(host);
-            return address.isLoopbackAddress() || address.isAnyLocalAddress();
-        } catch (IllegalArgumentException isName) {
-            return host.matches("(.+\\.)?localhost\\.?");
-        }
     }
 }

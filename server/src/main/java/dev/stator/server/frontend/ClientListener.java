@@ -72,7 +72,7 @@ public final class ClientListener implements AutoCloseable {
                         .forRegion(access.regionName())
                         .forBrowsers(
                                 console(access),
-                                new BrowserAccess(access.cors(), access.browserHosts(endpoint)));
+                                new BrowserAccess(access.origins(), access.hostsAt(endpoint)));
         try {
             HttpServer http = HttpServer.start(config, tls, verifier, handler, sharedThreads);
             watches.forEach(FileWatch::start);

@@ -11,6 +11,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.auth.SignedMessage;
+import dev.stator.server.config.HostNames;
 import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.console.FileConversion;
 import dev.stator.server.http.BodyDecompression.Body;
@@ -101,6 +102,10 @@ final class ApiFrontDoor {
     void handle(Exchange exchange, HttpRequest request, Body body) {
         HttpMethod method = request.method();
         RequestTarget target = RequestTarget.of(request);
+        if (!exchange.acceptsHost(target)) {
+            refuseHost(exchange, method);
+            return;
+        }
         boolean reads = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
         if (method.equals(HttpMethod.POST)) {
             boolean json = ContentTypes.isJson(request.headers().get(HttpHeaderNames.CONTENT_TYPE));
@@ -123,15 +128,20 @@ final class ApiFrontDoor {
         } else if (reads && console.isPresent()) {
             Optional<String> file = ConsoleSite.nameIn(target.pathAndQuery());
             if (file.isPresent()) {
-                if (browsers.knowsHost(target)) {
-                    console.get().serve(exchange, request.headers(), file.get());
-                } else {
-                    exchange.respond(HttpResponses.forbidden(exchange, BrowserAccess.OTHER_HOST));
-                }
+                console.get().serve(exchange, request.headers(), file.get());
                 return;
             }
         }
         exchange.respond(HttpResponses.unknown(exchange));
+    }
+
+    /** An SDK shows the reason only if it comes as an error of the API. */
+    private static void refuseHost(Exchange exchange, HttpMethod method) {
+        if (method.equals(HttpMethod.POST)) {
+            exchange.fail(new ApiError.AccessDenied(HostNames.REFUSAL));
+        } else {
+            exchange.respond(HttpResponses.forbidden(exchange, HostNames.REFUSAL));
+        }
     }
 
     private void handlePost(

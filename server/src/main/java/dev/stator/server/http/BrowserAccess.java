@@ -11,20 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * What web pages may ask of the server.
  *
- * @param hosts accepts the Host headers under which a page counts as the server's own
+ * @param hosts accepts the Host headers under which the server answers
  */
 public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
     static final BrowserAccess ANY = new BrowserAccess(WebOrigins.ANY, _ -> true);
-    static final String OTHER_HOST =
-            "Without credentials, this server answers browsers only under a local host name, or one that the setting 'cors' lists";
 
     /** Returns the value of Access-Control-Allow-Origin, if the page may read the response. */
     @Nullable String allowed(String origin) {
         return origins.allowsAny() ? "*" : origins.allows(origin) ? origin : null;
-    }
-
-    boolean knowsHost(RequestTarget target) {
-        return target.host() == null || hosts.test(target.host());
     }
 
     /** Refuses a request that a browser sends for a page which this server has not served. */
@@ -34,7 +28,7 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
         String relation = request.headers().get("sec-fetch-site");
         String cause =
                 origin != null && allowed(origin) == null
-                        ? ": the setting 'cors' does not list it"
+                        ? ": the setting 'allowedOrigins' does not list it"
                         : "";
 
         if (origin != null
@@ -42,9 +36,6 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
             throw new ApiException(
                     new ApiError.AccessDenied(
                             "A web page of another origin may not make this call" + cause));
-        }
-        if ((origin != null || relation != null) && !knowsHost(target)) {
-            throw new ApiException(new ApiError.AccessDenied(OTHER_HOST));
         }
     }
 

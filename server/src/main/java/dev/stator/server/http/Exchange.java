@@ -252,6 +252,10 @@ final class Exchange extends MeasuredRequest {
         return http10;
     }
 
+    boolean acceptsHost(RequestTarget target) {
+        return connection.acceptsHost(target.host());
+    }
+
     @Nullable String origin() {
         return origin;
     }

@@ -63,6 +63,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private final LoopContext loop;
     private final SocketChannel channel;
     private final Sender sender;
+    private @Nullable String acceptedHost;
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
 
@@ -121,6 +122,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     BrowserAccess browsers() {
         return server.config().browsers();
+    }
+
+    /** Tests a name only when it differs from that of the connection's last request. */
+    boolean acceptsHost(@Nullable String host) {
+        if (host == null || host.equals(acceptedHost)) {
+            return true;
+        }
+        boolean isAccepted = browsers().hosts().test(host);
+        if (isAccepted) {
+            acceptedHost = host;
+        }
+        return isAccepted;
     }
 
     LoopContext loop() {

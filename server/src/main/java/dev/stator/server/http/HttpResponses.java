@@ -113,7 +113,7 @@ final class HttpResponses {
     /** Answers a browser's question whether it may call. */
     static Response preflight(Exchange exchange, HttpRequest request) {
         if (exchange.allowedOrigin() == null) {
-            return forbidden(exchange, "The setting 'cors' does not list this origin");
+            return forbidden(exchange, "The setting 'allowedOrigins' does not list this origin");
         }
         Response response = response(HttpResponseStatus.OK, exchange, text(NO_BODY));
         HttpHeaders asked = request.headers();

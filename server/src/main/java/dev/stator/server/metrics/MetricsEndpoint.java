@@ -1,12 +1,13 @@
 package dev.stator.server.metrics;
 
-import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.stator.server.config.HostNames;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,34 +45,31 @@ public final class MetricsEndpoint implements AutoCloseable {
      * @throws IOException if the address cannot be listened on
      */
     public static MetricsEndpoint start(
-            InetSocketAddress address, Predicate<String> browserHosts, Supplier<Scrape> metrics)
+            InetSocketAddress address, Predicate<String> hosts, Supplier<Scrape> metrics)
             throws IOException {
         if (address.isUnresolved()) {
             throw new IOException("the host is not known");
         }
         HttpServer server = HttpServer.create(address, 0);
         MetricsEndpoint endpoint = new MetricsEndpoint(server, metrics);
-        server.createContext("/", exchange -> endpoint.answer(exchange, browserHosts));
+        server.createContext("/", exchange -> endpoint.answer(exchange, hosts));
         server.setExecutor(Thread::startVirtualThread);
         server.start();
         return endpoint;
     }
 
-    private void answer(HttpExchange exchange, Predicate<String> browserHosts) throws IOException {
+    private void answer(HttpExchange exchange, Predicate<String> hosts) throws IOException {
         try (exchange) {
-            Headers headers = exchange.getRequestHeaders();
-            // Nothing else marks a browser's GET to its page's own origin over plain HTTP.
-            boolean isBrowser =
-                    headers.containsKey("Origin")
-                            || String.valueOf(headers.getFirst("User-Agent"))
-                                    .startsWith("Mozilla/");
-            if (isBrowser
-                    && !headers.getOrDefault("Host", List.of()).stream().allMatch(browserHosts)) {
-                exchange.sendResponseHeaders(FORBIDDEN, NO_BODY);
+            boolean isHead = exchange.getRequestMethod().equals("HEAD");
+            if (!exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream()
+                    .allMatch(hosts)) {
+                byte[] reason = (HostNames.REFUSAL + "\n").getBytes(StandardCharsets.US_ASCII);
+                exchange.sendResponseHeaders(FORBIDDEN, isHead ? NO_BODY : reason.length);
+                if (!isHead) {
+                    exchange.getResponseBody().write(reason);
+                }
                 return;
             }
-
-            boolean isHead = exchange.getRequestMethod().equals("HEAD");
             if (!exchange.getRequestURI().getPath().equals(PATH)
                     || !(isHead || exchange.getRequestMethod().equals("GET"))) {
                 exchange.sendResponseHeaders(NOT_FOUND, NO_BODY);

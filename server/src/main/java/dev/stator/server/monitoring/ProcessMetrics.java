@@ -69,7 +69,7 @@ public final class ProcessMetrics {
         try {
             return MetricsEndpoint.start(
                     endpoint.resolve(),
-                    http.access().browserHosts(endpoint),
+                    http.access().hostsAt(endpoint),
                     new ProcessMetrics(http, watch, lostZones, others)::gather);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);

@@ -123,7 +123,7 @@ class StatorCommandTest {
         assertThat(launcher.closed).isEqualTo(1);
         assertThat(out())
                 .contains("storage nodes in zones a, b, c")
-                .contains("any web page can reach the tables", "--cors")
+                .contains("any web page can reach the tables", "--allowed-origins")
                 .contains("http://localhost:8000")
                 .contains("any access key is accepted")
                 .contains(Path.of("stator-data").toAbsolutePath().toString())
@@ -416,8 +416,8 @@ class StatorCommandTest {
                         "STATOR_JAVA_OPTS",
                         "(shared-local-instance.db) are neither read",
                         "-delayTransientStatuses has no effect");
-        assertThat(launcher.embedded.access().cors().allows("https://example.com")).isTrue();
-        assertThat(launcher.embedded.access().cors().allows("https://other.test")).isFalse();
+        assertThat(launcher.embedded.access().origins().allows("https://example.com")).isTrue();
+        assertThat(launcher.embedded.access().origins().allows("https://other.test")).isFalse();
         assertThat(out()).doesNotContain("any web page");
     }
 

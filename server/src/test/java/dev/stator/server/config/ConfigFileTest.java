@@ -61,7 +61,8 @@ class ConfigFileTest {
         String first =
                 """
                 {host: a, port: 1, dataDir: d, inMemory: false, credentialsFile: keys.yaml, region: eu-west-1,
-                 tls: {certificate: c, key: k}, cors: [], console: false, metrics: 'a:2', scrubPeriod: 12h,
+                 tls: {certificate: c, key: k}, allowedOrigins: [], allowedHosts: [a.b],
+                 console: false, metrics: 'a:2', scrubPeriod: 12h,
                  scrubRate: 8, throttling: report, alarmWebhooks: ['http://a'], archive: 's3://bucket',
                  archiveEndpoint: 'http://a', archiveProfile: p, archiveRegion: r, archiveAddressing: host,
                  archiveKeyFile: k, archiveSpool: 64, bucketStore: b, bucketProfile: p, bucketRegion: r,
@@ -322,7 +323,7 @@ class ConfigFileTest {
                 "port:                      | 1: port: has no value",
                 "port: [1]                  | 1: port: expected a single value",
                 "port: {a: 1}               | 1: port: expected a single value",
-                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, cors, console, metrics, scrubPeriod, scrubRate",
+                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, allowedOrigins, allowedHosts, console",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
                 "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",
                 "scrubRate: fast | 1: scrubRate: 'fast' is not a number of MiB per second",

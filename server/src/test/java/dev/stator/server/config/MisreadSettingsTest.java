@@ -43,9 +43,11 @@ class MisreadSettingsTest {
                                 directory.resolve("c"),
                                 directory.resolve("k"),
                                 Optional.of(System.getenv("PATH"))));
-        assertThatThrownBy(() -> read("cors: ['${NO_SUCH_NAME}']"))
-                .hasMessageEndingWith(":1: cors: the environment variable NO_SUCH_NAME is not set");
-        assertThatThrownBy(() -> read("cors: [${PATH}]")).hasMessageContaining("in quotes");
+        assertThatThrownBy(() -> read("allowedOrigins: ['${NO_SUCH_NAME}']"))
+                .hasMessageEndingWith(
+                        ":1: allowedOrigins: the environment variable NO_SUCH_NAME is not set");
+        assertThatThrownBy(() -> read("allowedOrigins: [${PATH}]"))
+                .hasMessageContaining("in quotes");
     }
 
     @ParameterizedTest

@@ -8,9 +8,13 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Settings;
 import dev.stator.server.console.ConsoleSite;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,11 +26,12 @@ class ConsoleDoorTest {
         return start(BrowserAccess.ANY);
     }
 
-    private static HttpServer startWithCors(String cors) throws IOException {
+    private static HttpServer startFor(String origins) throws IOException {
         EmbeddedConfig read =
-                ConfigFile.parse("cors: " + cors, Path.of("stator.yaml")).embedded(Settings.NONE);
+                ConfigFile.parse("allowedOrigins: " + origins, Path.of("stator.yaml"))
+                        .embedded(Settings.NONE);
         return start(
-                new BrowserAccess(read.access().cors(), read.access().browserHosts(read.http())));
+                new BrowserAccess(read.access().origins(), read.access().hostsAt(read.http())));
     }
 
     private static HttpServer start(BrowserAccess browsers) throws IOException {
@@ -61,10 +66,48 @@ class ConsoleDoorTest {
                             "../site/main.js",
                             "%2e%2e/x.js",
                             "none.js",
+                            "manual/none",
+                            "manual/../site/main.js",
+                            "manual/../ConsoleSite.class",
+                            "manual//",
                             "/main.js")) {
                 assertThat(client.exchange(get("/console/" + name, "")).status())
                         .as(name)
                         .isEqualTo(404);
+            }
+        }
+    }
+
+    @Test
+    void everyPageOfTheManualIsShownWithItsLinksAndPictures() throws IOException {
+        Path docs = Path.of("../docs");
+        Pattern link = Pattern.compile("(?:href|src)=\"(?!https?:)([^\"#]*)#?([^\"]*)\"");
+        try (HttpServer server = start();
+                RawClient client = new RawClient(server);
+                Stream<Path> files = Files.walk(docs)) {
+            assertThat(client.exchange(get("/console/manual", "")).text()).contains("<h1 id=");
+            for (Path file : files.filter(each -> each.toString().endsWith(".md")).toList()) {
+                String path =
+                        "/console/manual/" + docs.relativize(file).toString().replace(".md", "");
+                RawClient.Response page = client.exchange(get(path, ""));
+                assertThat(page.header("content-security-policy"))
+                        .as(path)
+                        .startsWith("default-src 'none'")
+                        .doesNotContain("script", "unsafe");
+                for (MatchResult found : link.matcher(page.text()).results().toList()) {
+                    RawClient.Response target =
+                            found.group(1).isEmpty()
+                                    ? page
+                                    : client.exchange(get(found.group(1), ""));
+                    String anchor = found.group(2);
+                    assertThat(
+                                    target.status() == 200
+                                            && (anchor.isEmpty()
+                                                    || target.text()
+                                                            .contains(" id=\"" + anchor + "\"")))
+                            .as("%s in %s", found.group(), path)
+                            .isTrue();
+                }
             }
         }
     }
@@ -127,7 +170,7 @@ class ConsoleDoorTest {
     })
     void onlyListedOriginsCallTheApi(String origin, boolean isListed) throws IOException {
         try (HttpServer server =
-                        startWithCors(
+                        startFor(
                                 "http://App.test:3000/, https://secure.test:443, bare.test, https://*.wild.test");
                 RawClient client = new RawClient(server)) {
             for (String request :
@@ -147,45 +190,15 @@ class ConsoleDoorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "localhost:1, true",
-        "127.0.0.2, true",
-        "[::1]:8000, true",
-        "db.localhost, true",
-        "dev.test:8000, true",
-        "other.test:8000, false",
-        "localhost.other.test, false",
-        "127.0.0.1.other.test, false"
-    })
-    void browsersOperateOnlyUnderLocalOrListedNames(String host, boolean isKnown)
-            throws IOException {
-        String target = "StatorAdmin_20261221.ListNodes";
-        try (HttpServer server = startWithCors("['*', 'http://dev.test:8000']");
-                RawClient client = new RawClient(server)) {
-            assertThat(
-                            client.exchange(call(target, host, "Origin: http://" + host))
-                                    .text()
-                                    .contains("AccessDenied"))
-                    .isEqualTo(!isKnown);
-            assertThat(
-                            client.exchange(
-                                            get("/console/settings.json", "")
-                                                    .replace("Host: x", "Host: " + host))
-                                    .status())
-                    .isEqualTo(isKnown ? 200 : 403);
-            assertThat(client.exchange(call(target, host)).text()).doesNotContain("AccessDenied");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
         "none, localhost, 200",
         "[], localhost, 200",
         "none, other.test, 400",
-        "\"*\", other.test, 200"
+        "other.test, other.test, 400",
+        "\"*\", other.test, 400"
     })
-    void aNameThatPointsAtTheServerDoesNotPassTheList(String cors, String host, int status)
+    void aNameThatPointsAtTheServerDoesNotPassTheList(String origins, String host, int status)
             throws IOException {
-        try (HttpServer server = startWithCors(cors);
+        try (HttpServer server = startFor(origins);
                 RawClient client = new RawClient(server)) {
             assertThat(
                             client.exchange(

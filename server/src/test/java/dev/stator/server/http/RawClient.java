@@ -30,14 +30,16 @@ final class RawClient implements AutoCloseable {
     }
 
     RawClient(HttpServer server, int receiveBufferBytes) throws IOException {
+        this(server.address(), receiveBufferBytes);
+    }
+
+    RawClient(InetSocketAddress server, int receiveBufferBytes) throws IOException {
         socket = new Socket();
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
         }
         socket.setSoTimeout(READ_TIMEOUT_MILLIS);
-        socket.connect(
-                new InetSocketAddress(
-                        InetAddress.getLoopbackAddress(), server.address().getPort()));
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
         in = new BufferedInputStream(socket.getInputStream());
     }
 

@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MetricsEndpointTest {
@@ -30,28 +29,6 @@ class MetricsEndpointTest {
                             .startsWith("HTTP/1.1 200");
                 }
             }
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "Mozilla/5.0, other.test, 403",
-        "Mozilla/5.0, known, 200",
-        "Prometheus/3, other.test, 200"
-    })
-    void onlyBrowsersNeedAKnownHost(String agent, String name, String status) throws Exception {
-        InetAddress host = InetAddress.getLoopbackAddress();
-        try (MetricsEndpoint endpoint =
-                        MetricsEndpoint.start(
-                                new InetSocketAddress(host, 0), "known"::equals, Scrape::new);
-                Socket client = new Socket(host, endpoint.address().getPort())) {
-            client.getOutputStream()
-                    .write(
-                            "GET /metrics HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s\r\n\r\n"
-                                    .formatted(name, agent)
-                                    .getBytes(US_ASCII));
-            assertThat(new String(client.getInputStream().readNBytes(12), US_ASCII))
-                    .endsWith(status);
         }
     }
 }
