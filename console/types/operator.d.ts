@@ -357,7 +357,7 @@ interface Losses {
 }
 
 interface Loss {
-  Kind: string;
+  Kind: 'BACKUP' | 'WINDOW' | 'SHORT_BACKUP';
   Id: string;
   Account?: string;
   Table?: string;
@@ -426,6 +426,10 @@ interface PlanEntry {
   Detail: string;
 }
 
+interface LossListing extends Losses {
+  Complete: boolean;
+}
+
 interface OperatorCallAnswers {
   ListNodes: Nodes;
   DrainNode: Nodes;
@@ -441,9 +445,10 @@ interface OperatorCallAnswers {
   DescribeCapacity: Capacity;
   ConfigureThrottling: Throttling;
   DescribeArchive: Archive;
-  AcceptLoss: Archive;
   ListJobs: Jobs;
   CancelJob: Jobs;
   RestoreArchivedTable: RestoreBegun;
   RestoreCluster: PlanProgress;
+  ListLosses: LossListing;
+  AcceptLoss: LossListing;
 }

@@ -242,6 +242,9 @@ class AccountsTest {
                     RestoreCluster | {"From":"s3://x"}             | neither a directory nor
                     ListJobs       | {}                            | "Jobs":[
                     AcceptLoss     | {"Id":"x"}                    | is not lost
+                    AcceptLoss     | {"Id":""}                     | Id must name a loss
+                    ListLosses     | {}                            | "LostBackups":0
+                    ListLosses     | {"Limit":-1}                  | is negative or out of range
                     CancelJob      | {"Job":987}                   | no job 987
                     RestoreArchivedTable | {"TableName":"abc","TargetTableName":"def","RestoreDateTime":1} | not found: abc
                     """)

@@ -39,6 +39,7 @@ import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -196,6 +197,13 @@ final class Tenure {
             case AdminRequest.AboutTransfers about -> transfers.request(about, reply);
             case AdminRequest.AboutBackups about -> backups.request(about, reply);
             case AdminRequest.AboutJobs about -> jobs.request(about, reply);
+            case AdminRequest.Forwarded forwarded -> answer(forwarded.call(), reply);
+        }
+    }
+
+    private void answer(ControlCall<?> call, Consumer<AdminResponse> reply) {
+        switch (call) {
+            case ControlCall.AboutBackups<?> about -> backups.answer(about, reply);
         }
     }
 

@@ -4,7 +4,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.error.ApiError;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Names the errors that a tool must tell from others of their type. */
 public final class ErrorReasons {
@@ -12,6 +12,7 @@ public final class ErrorReasons {
             List.of(
                     FeatureLevel.NO_CHANGE_OF_NODES_YET,
                     FeatureLevel.NO_SPLITS_YET,
+                    FeatureLevel.NO_HEAT_MAP_YET,
                     FeatureLevel.NO_ARCHIVE_YET,
                     FeatureLevel.NO_RESTORES_YET,
                     FeatureLevel.NO_THROTTLING_YET,
@@ -20,10 +21,15 @@ public final class ErrorReasons {
 
     private ErrorReasons() {}
 
-    public static Optional<ErrorReason> of(ApiError error) {
+    public static ErrorReason of(ApiError error) {
         if (error.equals(Failures.NO_CONTROL_PLANE)) {
-            return Optional.of(ErrorReason.NO_QUORUM);
+            return ErrorReason.NO_QUORUM;
         }
-        return OF_LEVEL.contains(error) ? Optional.of(ErrorReason.FEATURE_LEVEL) : Optional.empty();
+        boolean isOfLevel =
+                OF_LEVEL.contains(error)
+                        || IntStream.rangeClosed(FeatureLevel.FIRST, FeatureLevel.HIGHEST)
+                                .mapToObj(FeatureLevel::notYet)
+                                .anyMatch(error::equals);
+        return isOfLevel ? ErrorReason.FEATURE_LEVEL : ErrorReason.OTHER;
     }
 }

@@ -9,6 +9,7 @@ import dev.stator.generator.Signed;
 import dev.stator.generator.Tag;
 import dev.stator.generator.Tail;
 import dev.stator.model.Bytes;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
@@ -38,7 +39,7 @@ public sealed interface AdminMessage extends Message {
      * A request to the control plane, checked against the API's rules but not yet against what
      * exists.
      */
-    sealed interface AdminRequest {
+    sealed interface AdminRequest extends RequestScope {
         /**
          * Makes a table.
          *
@@ -51,6 +52,11 @@ public sealed interface AdminMessage extends Message {
         record CreateTable(
                 TableDescriptor table, @Tail(since = FeatureLevel.FIRST) Optional<String> policy)
                 implements AdminRequest {
+            @Override
+            public List<String> tableNames() {
+                return List.of(table.name());
+            }
+
             public CreateTable(TableDescriptor table) {
                 this(table, Optional.empty());
             }
@@ -58,19 +64,19 @@ public sealed interface AdminMessage extends Message {
 
         @Tag(value = 2, since = FeatureLevel.FIRST)
         record DescribeTable(String accountId, String tableName)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfTable {}
 
         @Tag(value = 3, since = FeatureLevel.FIRST)
-        record DeleteTable(String accountId, String tableName) implements AdminRequest {}
+        record DeleteTable(String accountId, String tableName) implements AdminRequest, OfTable {}
 
         @Tag(value = 4, since = FeatureLevel.FIRST)
         record UpdateTable(String accountId, String tableName, TableChange change)
-                implements AdminRequest {}
+                implements AdminRequest, OfTable {}
 
         /** Asks for the resource-based policy of a table. */
         @Tag(value = 7, since = FeatureLevel.FIRST)
         record DescribePolicy(String accountId, String tableName)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfTable {}
 
         /**
          * Changes the resource-based policy of a table.
@@ -84,7 +90,7 @@ public sealed interface AdminMessage extends Message {
                 String tableName,
                 Optional<String> policy,
                 Optional<String> expectedRevisionId)
-                implements AdminRequest {}
+                implements AdminRequest, OfTable {}
 
         /**
          * Names tables in the order of their UTF-8 bytes.
@@ -93,7 +99,7 @@ public sealed interface AdminMessage extends Message {
          */
         @Tag(value = 5, since = FeatureLevel.FIRST)
         record ListTables(String accountId, Optional<String> startAfter, @Signed int limit)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfNoTable {}
 
         /**
          * Asks for groups and their members, in the order of their identities.
@@ -173,13 +179,14 @@ public sealed interface AdminMessage extends Message {
          * @param checksObjects whether the archivist is to begin reading all objects now
          */
         @Tag(value = 32, since = FeatureLevel.ARCHIVE)
-        record DescribeArchive(boolean checksObjects) implements AdminRequest, ReadOnly {}
+        record DescribeArchive(boolean checksObjects)
+                implements AdminRequest, ReadOnly, OfNoTable {}
 
         /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
         interface ReadOnly {}
 
         /** What is asked about the nodes of the cluster. */
-        sealed interface AboutNodes extends AdminRequest {}
+        sealed interface AboutNodes extends AdminRequest, OfNoTable {}
 
         /** Asks for the nodes of the cluster. */
         @Tag(value = 11, since = FeatureLevel.MEMBERS_CHANGE)
@@ -213,14 +220,15 @@ public sealed interface AdminMessage extends Message {
          * the archive.
          */
         @Tag(value = 40, since = FeatureLevel.RESTORES)
-        record DescribeRecovery(String accountId, String tableName) implements AboutRecovery {}
+        record DescribeRecovery(String accountId, String tableName)
+                implements AboutRecovery, OfTable {}
 
         /**
          * @param periodDays zero disables point-in-time recovery
          */
         @Tag(value = 41, since = FeatureLevel.RESTORES)
         record ChangeRecovery(String accountId, String tableName, int periodDays)
-                implements AboutRecovery {}
+                implements AboutRecovery, OfTable {}
 
         /**
          * Restores a table that has point-in-time recovery.
@@ -232,13 +240,23 @@ public sealed interface AdminMessage extends Message {
         @Tag(value = 42, since = FeatureLevel.RESTORES)
         record RestoreTable(
                 TableIdentity source, TableDescriptor target, @Signed Optional<Long> atMillis)
-                implements AboutRecovery {}
+                implements AboutRecovery {
+            @Override
+            public List<String> tableNames() {
+                return List.of(source.name(), target.name());
+            }
+        }
 
         /** Restores any table that the archive has, for an operator. */
         @Tag(value = 43, since = FeatureLevel.RESTORES)
         record RestoreArchivedTable(
                 String accountId, String tableName, String targetName, @Signed long atMillis)
-                implements AboutRecovery {}
+                implements AboutRecovery {
+            @Override
+            public List<String> tableNames() {
+                return List.of(tableName, targetName);
+            }
+        }
 
         /**
          * Asks for the plan of an old cluster's archive.
@@ -248,7 +266,7 @@ public sealed interface AdminMessage extends Message {
          */
         @Tag(value = 60, since = FeatureLevel.RESTORES)
         record RestoreCluster(ClusterRestore.Query query, int first, List<String> begin)
-                implements AdminRequest {
+                implements AdminRequest, OfNoTable {
             public RestoreCluster {
                 begin = List.copyOf(begin);
             }
@@ -266,7 +284,12 @@ public sealed interface AdminMessage extends Message {
                 String region,
                 Optional<String> clientToken,
                 TransferSpec spec)
-                implements AboutTransfers {}
+                implements AboutTransfers {
+            @Override
+            public List<String> tableNames() {
+                return List.of(table.name());
+            }
+        }
 
         /**
          * Asks for an account's transfers, the newest first.
@@ -282,7 +305,12 @@ public sealed interface AdminMessage extends Message {
                 Optional<String> name,
                 long beforeId,
                 int limit)
-                implements AboutTransfers, ReadOnly {}
+                implements AboutTransfers, ReadOnly {
+            @Override
+            public List<String> tableNames() {
+                return tableName.stream().toList();
+            }
+        }
 
         /** A request about backups. Its answer lists them, and is empty for one that is missing. */
         @Tag(100)
@@ -290,34 +318,40 @@ public sealed interface AdminMessage extends Message {
 
         @Tag(value = 1, since = FeatureLevel.RESTORES)
         record CreateBackup(String accountId, String tableName, String name)
-                implements AboutBackups {}
+                implements AboutBackups, OfTable {}
 
         @Tag(value = 2, since = FeatureLevel.RESTORES)
-        record DescribeBackup(Backup.Key key) implements AboutBackups, ReadOnly {}
+        record DescribeBackup(Backup.Key key) implements AboutBackups, ReadOnly, OfBackup {}
 
         @Tag(value = 3, since = FeatureLevel.RESTORES)
-        record ListBackups(String accountId, BackupQuery query) implements AboutBackups, ReadOnly {}
+        record ListBackups(String accountId, BackupQuery query)
+                implements AboutBackups, ReadOnly, OfNoTable {}
 
         @Tag(value = 4, since = FeatureLevel.RESTORES)
-        record DeleteBackup(Backup.Key key) implements AboutBackups {}
+        record DeleteBackup(Backup.Key key) implements AboutBackups, OfBackup {}
 
         /** Its answer is the new table, unless the backup is missing. */
         @Tag(value = 5, since = FeatureLevel.RESTORES)
-        record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {}
+        record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {
+            @Override
+            public List<String> tableNames() {
+                return List.of(key.tableName(), target.name());
+            }
+        }
 
-        /** Asks what is lost, in all accounts. */
-        @Tag(value = 6, since = FeatureLevel.LOSSES)
-        record ListLosses(@Signed int limit) implements AboutBackups, ReadOnly {}
+        /** Carries an operator's call. {@link AdminResponse.Answered} carries its answer. */
+        sealed interface Forwarded extends AdminRequest, OfNoTable {
+            ControlCall<?> call();
+        }
 
-        /**
-         * Gives up what has this {@link LossListing.Loss#id}. Its answer counts the losses that
-         * remain.
-         */
-        @Tag(value = 7, since = FeatureLevel.LOSSES)
-        record AcceptLoss(String id) implements AboutBackups {}
+        @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
+        record ForwardedRead(ControlCall<?> call) implements Forwarded, ReadOnly {}
+
+        @Tag(value = 141, since = FeatureLevel.FORWARDED_CALLS)
+        record ForwardedWrite(ControlCall<?> call) implements Forwarded {}
 
         /** A request about jobs. Its answer lists them. */
-        sealed interface AboutJobs extends AdminRequest {}
+        sealed interface AboutJobs extends AdminRequest, OfNoTable {}
 
         @Tag(value = 44, since = FeatureLevel.RESTORES)
         record ListJobs() implements AboutJobs, ReadOnly {}
@@ -333,11 +367,11 @@ public sealed interface AdminMessage extends Message {
          */
         @Tag(value = 91, since = FeatureLevel.THROTTLING)
         record ListInsights(String accountId, String after, int limit)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfNoTable {}
 
         /** Answered by {@link AdminResponse.ThrottlingInForce}. */
         @Tag(50)
-        sealed interface AboutThrottling extends AdminRequest {}
+        sealed interface AboutThrottling extends AdminRequest, OfNoTable {}
 
         @Tag(value = 0, since = FeatureLevel.THROTTLING)
         record DescribeThrottling() implements AboutThrottling, ReadOnly {}
@@ -348,18 +382,16 @@ public sealed interface AdminMessage extends Message {
         /** Asks for a stream, also of a table that is no more. */
         @Tag(value = 9, since = FeatureLevel.STREAMS)
         record DescribeStream(String accountId, StreamName stream)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfStream {}
 
         /** The same with only those partitions that some stream shards are of. */
         @Tag(value = 19, since = FeatureLevel.PARTITIONS_APART)
         record DescribeStreamShards(String accountId, StreamName stream, StreamShardChoice choice)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfStream {}
 
         /** A request about the tags or the resource-based policy of a stream. */
-        sealed interface AboutStreamResource extends AdminRequest {
+        sealed interface AboutStreamResource extends AdminRequest, OfStream {
             String accountId();
-
-            StreamName stream();
         }
 
         @Tag(value = 20, since = FeatureLevel.STREAM_RESOURCES)
@@ -395,7 +427,7 @@ public sealed interface AdminMessage extends Message {
                 Optional<String> tableName,
                 Optional<StreamName> startAfter,
                 @Signed int limit)
-                implements AdminRequest, ReadOnly {}
+                implements AdminRequest, ReadOnly, OfNoTable {}
     }
 
     /** What auto-admin answers. */
@@ -580,8 +612,14 @@ public sealed interface AdminMessage extends Message {
         @Tag(value = 25, since = FeatureLevel.ARCHIVE)
         record Archive(ArchiveListing archive) implements AdminResponse {}
 
-        @Tag(value = 101, since = FeatureLevel.LOSSES)
-        record Losses(LossListing listing) implements AdminResponse {}
+        @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
+        record Answered(ControlCall.Answer answer) implements AdminResponse {
+            /** The compiler checks that the two are a pair. */
+            public static <A extends ControlCall.Answer> Answered to(
+                    ControlCall<A> call, A answer) {
+                return new Answered(answer);
+            }
+        }
 
         /** The node belongs to the cluster, which has these. */
         @Tag(value = 10, since = FeatureLevel.NODES_JOIN)

@@ -4,6 +4,7 @@ import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.List;
@@ -154,6 +155,9 @@ public final class FeatureLevel {
     /** The items of backups, transfers and jobs state their format version. */
     public static final int FORMAT_VERSIONS = 10;
 
+    /** Routers forward operators' calls to auto-admin as they are. */
+    public static final int FORWARDED_CALLS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 
@@ -203,6 +207,10 @@ public final class FeatureLevel {
             new ApiError.Validation(
                     "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
                             + " that splits them");
+
+    public static final ApiError NO_HEAT_MAP_YET =
+            new ApiError.Validation(
+                    "The heat map needs feature level " + HEAT_MAP + ": finish the upgrade");
 
     public static final ApiError NO_ARCHIVE_YET =
             new ApiError.Validation(
@@ -275,13 +283,7 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
-            case AdminRequest.ListLosses _ -> new AdminResponse.Losses(LossListing.NONE);
-            case AdminRequest.AcceptLoss _ ->
-                    new AdminResponse.Failed(
-                            new ApiError.Validation(
-                                    "Accepting a loss needs feature level "
-                                            + LOSSES
-                                            + ": finish the upgrade"));
+            case AdminRequest.Forwarded forwarded -> answerOfOlder(forwarded.call());
             case AdminRequest.ListBackups _,
                     AdminRequest.DescribeBackup _,
                     AdminRequest.DeleteBackup _ ->
@@ -293,12 +295,7 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
-            case AdminRequest.DescribeHeat _ ->
-                    new AdminResponse.Failed(
-                            new ApiError.Validation(
-                                    "The heat map needs feature level "
-                                            + HEAT_MAP
-                                            + ": finish the upgrade"));
+            case AdminRequest.DescribeHeat _ -> new AdminResponse.Failed(NO_HEAT_MAP_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
@@ -306,6 +303,12 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(
                             notYet(DerivedLevels.ofAdminMessageAdminRequest(request)));
         };
+    }
+
+    public static AdminResponse answerOfOlder(ControlCall<?> call) {
+        return call instanceof ControlCall.ListLosses list
+                ? AdminResponse.Answered.to(list, ControlCall.LossListing.NONE)
+                : new AdminResponse.Failed(notYet(DerivedLevels.ofControlCall(call)));
     }
 
     /** Returns the error for a change that needs a higher level than the one in force. */
@@ -321,7 +324,8 @@ public final class FeatureLevel {
                 : notYet(DerivedLevels.ofTableChange(change));
     }
 
-    private static ApiError notYet(int level) {
+    /** Returns the error for a request that needs this level, where it has none of its own. */
+    public static ApiError notYet(int level) {
         return level <= STREAMS
                 ? NO_STREAMS_YET
                 : new ApiError.Validation(

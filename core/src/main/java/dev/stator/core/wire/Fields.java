@@ -17,6 +17,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +62,14 @@ final class Fields {
 
     static GroupId readGroup(BinaryReader reader) {
         return new GroupId(reader.readVarint());
+    }
+
+    static void writeInstant(BinaryWriter writer, Instant instant) {
+        writer.writeZigzag(instant.toEpochMilli());
+    }
+
+    static Instant readInstant(BinaryReader reader) {
+        return Instant.ofEpochMilli(reader.readZigzag());
     }
 
     static void writeBallot(BinaryWriter writer, Ballot ballot) {

@@ -552,6 +552,7 @@ final class FakeCluster {
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,
                         AdminRequest.AboutBackups _,
+                        AdminRequest.Forwarded _,
                         AdminRequest.AboutJobs _ ->
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->

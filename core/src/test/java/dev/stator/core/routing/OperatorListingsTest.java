@@ -311,7 +311,7 @@ class OperatorListingsTest {
         Object error =
                 run(new OperatorRequest(Operation.LIST_NODES, new NodeCall.ListNodes(false)));
         assertThat(error).isEqualTo(Failures.NO_CONTROL_PLANE);
-        assertThat(ErrorReasons.of((ApiError) error)).contains(ErrorReason.NO_QUORUM);
+        assertThat(ErrorReasons.of((ApiError) error)).isEqualTo(ErrorReason.NO_QUORUM);
         assertThat(nodes(true))
                 .containsExactly("b ACTIVE leads 0", "a AWAY leads 0", "c AWAY leads 0");
     }

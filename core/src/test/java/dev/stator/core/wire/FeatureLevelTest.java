@@ -46,7 +46,7 @@ class FeatureLevelTest {
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
-                    "ListLosses AcceptLoss AdminResponse.Losses ");
+                    "ForwardedRead ForwardedWrite AdminResponse.Answered");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

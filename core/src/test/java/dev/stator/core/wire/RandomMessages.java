@@ -28,6 +28,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -121,11 +122,12 @@ public final class RandomMessages {
             return constants[random.nextInt(constants.length)];
         }
         return switch (type.getSimpleName()) {
-            case "boolean" -> random.nextBoolean();
+            case "boolean", "Boolean" -> random.nextBoolean();
             case "int", "Integer" -> random.nextInt() >>> 1 >>> random.nextInt(31);
             case "long", "Long" -> random.nextLong() >> random.nextInt(63);
             case "double" -> random.nextInt(1_000_000) / 8.0;
             case "String" -> text();
+            case "Instant" -> Instant.ofEpochMilli(random.nextLong() >> random.nextInt(63));
             case "byte[]" -> bytes();
             case "Bytes" -> Bytes.wrap(bytes());
             case "StoreValue" -> storeValue();

@@ -279,7 +279,7 @@ final class CodecEmitter {
                                     + tags.getFirst();
             writes.add(
                     block(
-                            "case " + each.element() + " it ->",
+                            "case " + Names.withWildcards(each.element()) + " it ->",
                             List.of(
                                     "out.writeByte(" + tag + ");",
                                     code.write.formatted("out", "it") + ";")));
@@ -326,12 +326,13 @@ final class CodecEmitter {
                 "throw new %s(\"not a valid %s: \" + e.getMessage(), e);"
                         .formatted(MALFORMED, Names.of(type));
         file.addMethod(
-                "public static void write%s(%s out, %s value)".formatted(name, WRITER, type),
+                "public static void write%s(%s out, %s value)"
+                        .formatted(name, WRITER, Names.withWildcards(type)),
                 writes);
         file.addMethod(
                 "public static %s read%s(%s in%s)"
                         .formatted(
-                                type,
+                                Names.withWildcards(type),
                                 name,
                                 READER,
                                 secondTag == null ? "" : ", boolean hasSecondTag"),

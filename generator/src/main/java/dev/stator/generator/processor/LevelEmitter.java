@@ -108,7 +108,7 @@ final class LevelEmitter {
             hasLevel |= level.isPresent();
             lines.add(
                     "case "
-                            + each.element()
+                            + Names.withWildcards(each.element())
                             + (isType ? " it" : "")
                             + " -> "
                             + level.orElse("0")
@@ -125,7 +125,11 @@ final class LevelEmitter {
             Optional<String> level = body.get();
             level.ifPresent(expression ->
                     file.addMethod(
-                            "public static int " + name + "(" + type + " value)",
+                            "public static int "
+                                    + name
+                                    + "("
+                                    + Names.withWildcards(type)
+                                    + " value)",
                             List.of("return " + expression + ";")));
             exists = level.isPresent();
             hasMethod.put(type, exists);

@@ -20,6 +20,12 @@ final class Names {
         return of(type).replace(".", "");
     }
 
+    /** Returns the qualified name, with a wildcard for each type parameter. */
+    static String withWildcards(Element element) {
+        int count = element instanceof TypeElement type ? type.getTypeParameters().size() : 0;
+        return element + (count == 0 ? "" : "<?" + ", ?".repeat(count - 1) + ">");
+    }
+
     /** Returns the qualified name with type arguments, and without annotations. */
     static String qualified(TypeMirror type) {
         return type.toString().replaceAll("@[\\w.]+ ", "");

@@ -61,7 +61,7 @@ sealed interface Shape {
             case "java.util.Optional" -> new OptionalOf(arguments.getFirst());
             case "java.util.List" -> new ListOf(arguments.getFirst());
             case "java.util.SequencedMap" -> new MapOf(arguments.getFirst(), arguments.getLast());
-            default -> new Leaf();
+            default -> of(element) instanceof Union union ? union : new Leaf();
         };
     }
 

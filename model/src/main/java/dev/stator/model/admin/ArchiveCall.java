@@ -2,6 +2,7 @@ package dev.stator.model.admin;
 
 import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
+import dev.stator.generator.Tag;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +14,6 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
      */
     record DescribeArchive(@Default("false") boolean checkObjects)
             implements ArchiveCall<Archive> {}
-
-    /** Gives up a lost backup or window for good. */
-    record AcceptLoss(String id) implements ArchiveCall<Archive> {}
 
     /**
      * @param now on the archivist's clock
@@ -100,17 +98,33 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
             String kind, boolean open, Instant found, Optional<String> group, String detail) {}
 
     /**
-     * @param losses only the first ones
+     * What the cluster has promised to restore, and cannot.
+     *
+     * @param lostWindows the number of tables whose windows have lost moments
+     * @param losses only the first ones, in the order of their kinds
      */
     record Losses(long lostBackups, long lostWindows, long shortBackups, List<Loss> losses) {}
 
     /**
-     * @param kind BACKUP, WINDOW or SHORT_BACKUP
+     * One backup, or the lost moments of one table.
+     *
+     * @param id names it when an operator accepts the loss
+     * @param detail a sentence for operators that says what is lost, and why
      */
     record Loss(
-            String kind,
+            LossKind kind,
             String id,
             Optional<String> account,
             Optional<String> table,
             String detail) {}
+
+    enum LossKind {
+        @Tag(0)
+        BACKUP,
+        @Tag(1)
+        WINDOW,
+        /** It lacks its last writes but can be restored, so there is nothing to accept. */
+        @Tag(2)
+        SHORT_BACKUP
+    }
 }

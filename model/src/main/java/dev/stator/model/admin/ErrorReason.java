@@ -7,5 +7,7 @@ public enum ErrorReason {
     /** The node has waited in vain for the control plane, which needs a quorum to answer. */
     NO_QUORUM,
     /** The call needs a feature level that is not in force. */
-    FEATURE_LEVEL
+    FEATURE_LEVEL,
+    /** The type says all. Only servers up to feature level 9 send no reason. */
+    OTHER
 }

@@ -11,4 +11,11 @@ package dev.stator.model.admin;
  * @param <A> the record of the answer
  */
 public sealed interface OperatorCall<A>
-        permits NodeCall, GroupCall, ScrubCall, WatchCall, CapacityCall, ArchiveCall, JobCall {}
+        permits NodeCall,
+                GroupCall,
+                ScrubCall,
+                WatchCall,
+                CapacityCall,
+                ArchiveCall,
+                JobCall,
+                ControlCall {}

@@ -83,7 +83,7 @@ final class HttpResponses {
         Operation operation = exchange.operation();
         Optional<ErrorReason> reason =
                 operation != null && operation.isForOperators()
-                        ? ErrorReasons.of(error)
+                        ? Optional.of(ErrorReasons.of(error))
                         : Optional.empty();
         ByteBuf body = roomFor(INITIAL_BYTES, allocator);
         try {

@@ -4,7 +4,8 @@ import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeStatus;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * keeps it, so the alarm outlasts a change of the leader and a time without one.
  */
 final class KnownLosses {
-    static final AdminRequest QUESTION = new AdminRequest.ListLosses(0);
+    static final AdminRequest QUESTION = new AdminRequest.ForwardedRead(new ListLosses(0));
 
     private static final long UNKNOWN = -1;
 
@@ -25,10 +26,10 @@ final class KnownLosses {
 
     /** One thread calls this, and any thread the other methods. */
     void take(AdminResponse answer) {
-        if (answer instanceof AdminResponse.Losses(LossListing told)) {
-            backups = told.backups();
-            if (told.isComplete() || told.windows() > Math.max(0, windows)) {
-                windows = told.windows();
+        if (answer instanceof AdminResponse.Answered(LossListing(var told, boolean isComplete))) {
+            backups = told.lostBackups();
+            if (isComplete || told.lostWindows() > Math.max(0, windows)) {
+                windows = told.lostWindows();
             }
         }
     }

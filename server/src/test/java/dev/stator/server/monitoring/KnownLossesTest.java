@@ -3,7 +3,8 @@ package dev.stator.server.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall.Losses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ class KnownLossesTest {
 
     private void tell(long windows, boolean isComplete) {
         losses.take(
-                new AdminResponse.Losses(new LossListing(0, windows, 0, isComplete, List.of())));
+                new AdminResponse.Answered(
+                        new LossListing(new Losses(0, windows, 0, List.of()), isComplete)));
     }
 
     @Test

@@ -15,8 +15,12 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.Job;
-import dev.stator.core.wire.LossListing;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
+import dev.stator.model.admin.ArchiveCall.Losses;
+import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.cluster.ClientCall;
@@ -229,23 +233,25 @@ final class Api {
     }
 
     /** Returns what makes health fail, raises the alarm, and is counted by the metrics. */
-    List<LossListing.Loss> losses() {
-        LossListing listing =
+    List<Loss> losses() {
+        AdminRequest question =
+                new AdminRequest.ForwardedRead(new ListLosses(ListLosses.LIMIT_MAX));
+        Losses listing =
                 await(
-                        "the losses",
-                        () ->
-                                Optional.of(
-                                                administer(
-                                                                new AdminRequest.ListLosses(
-                                                                        LossListing.LISTED_MAX),
-                                                                AdminResponse.Losses.class)
-                                                        .listing())
-                                        .filter(LossListing::isComplete));
-        List<LossListing.Loss> losses =
+                                "the losses",
+                                () ->
+                                        Optional.of(
+                                                        administer(
+                                                                question,
+                                                                AdminResponse.Answered.class))
+                                                .map(told -> (LossListing) told.answer())
+                                                .filter(LossListing::complete))
+                        .losses();
+        List<Loss> losses =
                 listing.losses().stream()
-                        .filter(loss -> loss.kind() != LossListing.Kind.SHORT_BACKUP)
+                        .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP)
                         .toList();
-        if (losses.size() != listing.backups() + listing.windows()) {
+        if (losses.size() != listing.lostBackups() + listing.lostWindows()) {
             throw new BrokenPromise(Rule.LOSSES, "the counts differ from the list: " + listing);
         }
         return losses;

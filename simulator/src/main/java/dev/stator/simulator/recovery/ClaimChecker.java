@@ -3,7 +3,7 @@ package dev.stator.simulator.recovery;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
@@ -73,7 +73,7 @@ final class ClaimChecker {
             throw new BrokenPromise(
                     Rule.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
         }
-        List<LossListing.Loss> losses = api.losses();
+        List<Loss> losses = api.losses();
         if (!losses.isEmpty()) {
             throw new BrokenPromise(Rule.LOSSES, "a false alarm: " + losses);
         }
@@ -86,7 +86,7 @@ final class ClaimChecker {
         // All claims are read first, since a restore that fails may correct them.
         Map<String, Status> statuses = statuses();
         ArchiveListing listing = api.archive();
-        List<LossListing.Loss> losses = api.losses();
+        List<Loss> losses = api.losses();
         losses.forEach(loss -> site.note("reports " + loss.detail()));
         List<String> lost = new ArrayList<>();
         for (Saved backup : promises.backups) {

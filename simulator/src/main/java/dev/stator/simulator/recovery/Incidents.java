@@ -5,9 +5,9 @@ import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.LossListing;
-import dev.stator.model.admin.ArchiveCall.AcceptLoss;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.model.error.ApiError;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -233,9 +233,9 @@ final class Incidents {
         SimulatedPlace place = site.archive().place();
         place.lose(anyObject(place));
         claims.check();
-        List<LossListing.Loss> losses = api.losses();
+        List<Loss> losses = api.losses();
         ArchiveListing before = api.archive();
-        for (LossListing.Loss loss : losses) {
+        for (Loss loss : losses) {
             site.note("accepts the loss of " + loss.detail());
             site.simulation.happened(RareEvent.LOSS_ACCEPTED);
             api.until(

@@ -1,10 +1,12 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.wire.LossListing;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -20,11 +22,11 @@ final class Promises {
             return table.name() + " at " + millis;
         }
 
-        boolean isAmong(List<LossListing.Loss> losses) {
+        boolean isAmong(List<Loss> losses) {
             return losses.stream()
                     .anyMatch(loss ->
-                            loss.kind() == LossListing.Kind.WINDOW
-                                    && loss.tableName().equals(table.name()));
+                            loss.kind() == LossKind.WINDOW
+                                    && loss.table().equals(Optional.of(table.name())));
         }
     }
 
@@ -45,7 +47,7 @@ final class Promises {
             return arn.substring(arn.indexOf('/') + 1);
         }
 
-        boolean isAmong(List<LossListing.Loss> losses) {
+        boolean isAmong(List<Loss> losses) {
             return losses.stream().anyMatch(loss -> loss.id().endsWith("/" + path()));
         }
     }

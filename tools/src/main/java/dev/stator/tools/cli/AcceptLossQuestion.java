@@ -1,8 +1,8 @@
 package dev.stator.tools.cli;
 
-import dev.stator.model.admin.ArchiveCall.AcceptLoss;
 import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.AdminClient.Answered;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
@@ -73,7 +73,7 @@ final class AcceptLossQuestion extends Question {
     private static Answered<Archive> accept(AdminClient client, String id)
             throws IOException, InterruptedException {
         try {
-            return client.call(new AcceptLoss(id));
+            client.call(new AcceptLoss(id));
         } catch (RefusedCallException e) {
             long sinceNanos = System.nanoTime();
             while (e.is("ResourceInUseException")
@@ -86,6 +86,7 @@ final class AcceptLossQuestion extends Question {
             }
             throw e;
         }
+        return client.call(new DescribeArchive(false));
     }
 
     private static String idOf(String name) {

@@ -3,6 +3,7 @@ package dev.stator.tools.report;
 import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.ArchiveState;
 import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ArchiveCall.Losses;
 import dev.stator.tools.report.Problem.Kind;
 import java.util.ArrayList;
@@ -46,22 +47,22 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
 
     List<Problem> problems() {
         return Stream.concat(
-                        problem(Kind.BACKUP_LOST, "BACKUP", losses.lostBackups()),
-                        problem(Kind.WINDOW_LOST, "WINDOW", losses.lostWindows()))
+                        problem(Kind.BACKUP_LOST, LossKind.BACKUP, losses.lostBackups()),
+                        problem(Kind.WINDOW_LOST, LossKind.WINDOW, losses.lostWindows()))
                 .toList();
     }
 
-    private Stream<Problem> problem(Kind kind, String listed, long count) {
+    private Stream<Problem> problem(Kind kind, LossKind listed, long count) {
         return count == 0 ? Stream.empty() : Stream.of(new Problem(kind, "", first(listed, count)));
     }
 
     /** Returns the part of a healthy cluster's line that names short backups. */
     String summary() {
         long count = losses.shortBackups();
-        return count == 0 ? "" : "; short backups: " + first("SHORT_BACKUP", count);
+        return count == 0 ? "" : "; short backups: " + first(LossKind.SHORT_BACKUP, count);
     }
 
-    private String first(String kind, long count) {
+    private String first(LossKind kind, long count) {
         return listed(kind)
                 .findFirst()
                 .map(loss -> loss.detail() + (count > 1 ? "; and " + (count - 1) + " more" : ""))
@@ -79,15 +80,15 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
 
     /** Returns the lines of the losses, and then those of the short backups. */
     List<String> lines() {
-        return Stream.concat(lostLines().stream(), listed("SHORT_BACKUP").map(Loss::detail))
+        return Stream.concat(lostLines().stream(), listed(LossKind.SHORT_BACKUP).map(Loss::detail))
                 .toList();
     }
 
     private Stream<Loss> lost() {
-        return Stream.concat(listed("BACKUP"), listed("WINDOW"));
+        return Stream.concat(listed(LossKind.BACKUP), listed(LossKind.WINDOW));
     }
 
-    private Stream<Loss> listed(String kind) {
-        return losses.losses().stream().filter(loss -> loss.kind().equals(kind));
+    private Stream<Loss> listed(LossKind kind) {
+        return losses.losses().stream().filter(loss -> loss.kind() == kind);
     }
 }

@@ -10,6 +10,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
@@ -31,6 +32,8 @@ public final class BackupAdmin {
     private static final long FIRST_LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final int LOSS_ID_LENGTH_MAX = 1_024;
 
     private final AdminContext context;
     private final ArchiveAdmin archive;
@@ -89,11 +92,23 @@ public final class BackupAdmin {
                                 context.submit(
                                         new BackupTask.Delete(context, rules, key, reply), reply);
                         case AdminRequest.RestoreBackup restore -> restore(restore, reply);
-                        case AdminRequest.ListLosses(int limit) ->
-                                listLosses(limit, deadlineNanos, reply);
-                        case AdminRequest.AcceptLoss accept -> accept(accept, reply);
                     }
                 });
+    }
+
+    public void answer(ControlCall.AboutBackups<?> call, Consumer<AdminResponse> reply) {
+        long deadlineNanos = context.nowNanos() + WAIT_NANOS;
+        Runnable answer =
+                switch (call) {
+                    case ControlCall.ListLosses list ->
+                            () -> listLosses(list, deadlineNanos, reply);
+                    case ControlCall.AcceptLoss accept -> () -> accept(accept, reply);
+                };
+        if (context.records().isLoaded() && context.records().level() < FeatureLevel.RESTORES) {
+            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(call), reply);
+        } else {
+            whenLoaded(deadlineNanos, reply, answer);
+        }
     }
 
     /** Stores the record of an available backup of another cluster, unless it is there. */
@@ -155,21 +170,28 @@ public final class BackupAdmin {
     }
 
     /** A new tenure waits for its first look at the archive, lest it call a lost window whole. */
-    private void listLosses(int limit, long deadlineNanos, Consumer<AdminResponse> reply) {
+    private void listLosses(
+            ControlCall.ListLosses call, long deadlineNanos, Consumer<AdminResponse> reply) {
         if (archive.knowsAllLosses()
-                || limit == 0
+                || call.limit() == 0
                 || context.nanosSinceReload() >= FIRST_LOOK_NANOS
                 || archive.outage().isPresent()
                 || context.nowNanos() - deadlineNanos >= 0) {
-            context.answerAsLeader(() -> new AdminResponse.Losses(losses.list(limit)), reply);
+            context.answerAsLeader(
+                    () -> AdminResponse.Answered.to(call, losses.list(call.limit())), reply);
         } else {
-            context.after(POLL_NANOS, () -> listLosses(limit, deadlineNanos, reply));
+            context.after(POLL_NANOS, () -> listLosses(call, deadlineNanos, reply));
         }
     }
 
-    private void accept(AdminRequest.AcceptLoss request, Consumer<AdminResponse> reply) {
+    private void accept(ControlCall.AcceptLoss request, Consumer<AdminResponse> reply) {
         Optional<TableId> table = losses.findWindow(request.id());
-        if (!losses.areRecorded()) {
+        if (request.id().isEmpty() || request.id().length() > LOSS_ID_LENGTH_MAX) {
+            reply.accept(
+                    new AdminResponse.Failed(
+                            new ApiError.Validation(
+                                    "Id must name a loss that 'stator admin accept-loss' lists")));
+        } else if (!losses.areRecorded()) {
             context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
         } else if (table.isPresent()) {
             losses.acceptWindow(table.get(), reply);

@@ -150,7 +150,7 @@ abstract class BackupTask extends ClientTask {
         private void written(Commit commit, Backup backup) {
             if (commit == Commit.DONE) {
                 context().journal().note("an operator has given up " + BackupRules.nameOf(backup));
-                end(new AdminResponse.Losses(losses.list(0)));
+                end(new AdminResponse.Answered(losses.list(0)));
             } else {
                 notCommitted(commit);
             }

@@ -10,9 +10,11 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.LossListing;
-import dev.stator.core.wire.LossListing.Kind;
-import dev.stator.core.wire.LossListing.Loss;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
+import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -137,13 +139,14 @@ final class Losses {
                         windows.entrySet().stream()
                                 .map(each -> listed(each.getKey(), each.getValue())));
         return new LossListing(
-                lost.size(),
-                windows.size(),
-                areShort.size(),
-                isComplete(),
-                Stream.concat(losses, areShort.stream().map(Losses::listed))
-                        .limit(Math.clamp(limit, 0, LossListing.LISTED_MAX))
-                        .toList());
+                new ArchiveCall.Losses(
+                        lost.size(),
+                        windows.size(),
+                        areShort.size(),
+                        Stream.concat(losses, areShort.stream().map(Losses::listed))
+                                .limit(Math.clamp(limit, 0, ListLosses.LIMIT_MAX))
+                                .toList()),
+                isComplete());
     }
 
     /** Returns the lost backup that the list has under this identifier. */
@@ -172,7 +175,7 @@ final class Losses {
                         return;
                     }
                     context.journal().note("an operator has given up " + detail);
-                    reply.accept(new AdminResponse.Losses(list(0)));
+                    reply.accept(new AdminResponse.Answered(list(0)));
                 };
         if (archive.isAvailable()) {
             archive.acceptLoss(table, noted);
@@ -247,10 +250,10 @@ final class Losses {
                                         ? "the list of tables"
                                         : "a deleted table");
         return new Loss(
-                Kind.WINDOW,
+                LossKind.WINDOW,
                 WINDOW + table.value(),
-                identity.map(TableIdentity::accountId).orElse(""),
-                identity.map(TableIdentity::name).orElse(""),
+                identity.map(TableIdentity::accountId),
+                identity.map(TableIdentity::name),
                 "moments of %s %s".formatted(owner, detail));
     }
 
@@ -261,10 +264,10 @@ final class Losses {
                         : backup.shortfall().orElseThrow();
         TableDescriptor table = backup.table();
         return new Loss(
-                backup.isLost() ? Kind.BACKUP : Kind.SHORT_BACKUP,
+                backup.isLost() ? LossKind.BACKUP : LossKind.SHORT_BACKUP,
                 backup.key().path(),
-                table.accountId(),
-                table.name(),
+                Optional.of(table.accountId()),
+                Optional.of(table.name()),
                 "the backup '%s' of table '%s': %s".formatted(backup.name(), table.name(), why));
     }
 }

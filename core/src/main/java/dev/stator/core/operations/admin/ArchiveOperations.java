@@ -1,6 +1,5 @@
 package dev.stator.core.operations.admin;
 
-import static dev.stator.core.operations.admin.CallMembers.require;
 import static dev.stator.core.operations.admin.CallMembers.time;
 import static dev.stator.core.operations.admin.CallMembers.unlessEmpty;
 
@@ -10,8 +9,8 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.LossListing;
 import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall.ListLosses;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -21,31 +20,11 @@ import java.util.function.BiConsumer;
 
 /** Tells operators of the archive and its losses. */
 public final class ArchiveOperations {
-    private static final int ID_LENGTH_MAX = 1_024;
-
     private ArchiveOperations() {}
 
     static void describe(ArchiveCall.DescribeArchive call, OperationContext context) {
-        answer(call, call.checkObjects(), context);
-    }
-
-    static void accept(ArchiveCall.AcceptLoss call, OperationContext context) {
-        require(
-                !call.id().isEmpty() && call.id().length() <= ID_LENGTH_MAX,
-                "Id must name a loss that 'stator admin accept-loss' lists");
-        ControlPlane.forward(
-                context,
-                new AdminRequest.AcceptLoss(call.id()),
-                AdminResponse.Losses.class,
-                _ -> answer(call, false, context));
-    }
-
-    private static void answer(
-            ArchiveCall<ArchiveCall.Archive> call,
-            boolean checksObjects,
-            OperationContext context) {
         ask(
-                checksObjects,
+                call.checkObjects(),
                 context,
                 (archive, losses) ->
                         context.answer(new OperatorResponse<>(call, of(archive, losses))));
@@ -55,20 +34,19 @@ public final class ArchiveOperations {
     public static void ask(
             boolean checksObjects,
             OperationContext context,
-            BiConsumer<ArchiveListing, LossListing> then) {
+            BiConsumer<ArchiveListing, ArchiveCall.Losses> then) {
         ControlPlane.forward(
                 context,
                 new AdminRequest.DescribeArchive(checksObjects),
                 AdminResponse.Archive.class,
                 told ->
-                        ControlPlane.forward(
+                        ForwardedCalls.ask(
+                                new ListLosses(ListLosses.LIMIT_MAX),
                                 context,
-                                new AdminRequest.ListLosses(LossListing.LISTED_MAX),
-                                AdminResponse.Losses.class,
-                                lost -> then.accept(told.archive(), lost.listing())));
+                                lost -> then.accept(told.archive(), lost.losses())));
     }
 
-    private static ArchiveCall.Archive of(ArchiveListing archive, LossListing losses) {
+    private static ArchiveCall.Archive of(ArchiveListing archive, ArchiveCall.Losses losses) {
         return new ArchiveCall.Archive(
                 state(archive),
                 unlessEmpty(archive.location()),
@@ -87,12 +65,7 @@ public final class ArchiveOperations {
                         .flatMap(status -> status.findings().stream())
                         .map(ArchiveOperations::finding)
                         .toList(),
-                Optional.of(
-                        new ArchiveCall.Losses(
-                                losses.backups(),
-                                losses.windows(),
-                                losses.shortBackups(),
-                                losses.losses().stream().map(ArchiveOperations::loss).toList())));
+                Optional.of(losses));
     }
 
     private static ArchiveCall.ArchiveState state(ArchiveListing archive) {
@@ -163,15 +136,6 @@ public final class ArchiveOperations {
                 Instant.ofEpochMilli(finding.foundMillis()),
                 finding.group().map(group -> Long.toUnsignedString(group.value())),
                 finding.detail());
-    }
-
-    private static ArchiveCall.Loss loss(LossListing.Loss loss) {
-        return new ArchiveCall.Loss(
-                loss.kind().name(),
-                loss.id(),
-                unlessEmpty(loss.accountId()),
-                unlessEmpty(loss.tableName()),
-                loss.detail());
     }
 
     private static Instant instant(long micros) {

@@ -5,6 +5,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.CapacityCall;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.NodeCall;
@@ -12,11 +13,15 @@ import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.ScrubCall;
 import dev.stator.model.admin.WatchCall;
 
-/** An operator's call, with its row of the catalogue. */
+/**
+ * An operator's call, with its row of the catalogue. The router forwards a {@link ControlCall}. It
+ * answers the others itself, from released messages to auto-admin and from what the nodes say.
+ */
 public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
     @Override
     public void start(OperationContext context) {
         switch (call) {
+            case ControlCall<?> forwarded -> ForwardedCalls.answer(forwarded, context);
             case NodeCall.ListNodes list -> NodeListing.list(list, context);
             case NodeCall.DrainNode drain -> NodeListing.drain(drain, context);
             case NodeCall.RemoveNode remove -> NodeListing.remove(remove, context);
@@ -35,7 +40,7 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
                     ThrottlingOperations.configure(configure, context);
             case ArchiveCall.DescribeArchive describe ->
                     ArchiveOperations.describe(describe, context);
-            case ArchiveCall.AcceptLoss accept -> ArchiveOperations.accept(accept, context);
+
             case JobCall.ListJobs list -> JobOperations.list(list, context);
             case JobCall.CancelJob cancel -> JobOperations.cancel(cancel, context);
             case JobCall.RestoreArchivedTable restore -> JobOperations.restore(restore, context);

@@ -180,6 +180,7 @@ public enum Operation {
             "ConfigureThrottling", OPERATORS, stator("ConfigureThrottling"), WRITE, NONE),
     DESCRIBE_CAPACITY("DescribeCapacity", OPERATORS, stator("DescribeCapacity"), READ, NONE),
     DESCRIBE_ARCHIVE("DescribeArchive", OPERATORS, stator("DescribeArchive"), READ, NONE),
+    LIST_LOSSES("ListLosses", OPERATORS, stator("ListLosses"), READ, NONE),
     ACCEPT_LOSS("AcceptLoss", OPERATORS, stator("AcceptLoss"), WRITE, NONE),
     DRAIN_NODE("DrainNode", OPERATORS, stator("DrainNode"), WRITE, NONE),
     REMOVE_NODE("RemoveNode", OPERATORS, stator("RemoveNode"), WRITE, NONE),

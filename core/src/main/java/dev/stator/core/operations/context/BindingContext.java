@@ -92,35 +92,10 @@ public abstract class BindingContext implements OperationContext {
         check(firstBound != null, "auto-admin");
         boolean mayBeWildcard =
                 operation().isForOperators() || request instanceof AdminRequest.ReadOnly;
+        check(mayBeWildcard || !request.tableNames().isEmpty(), "the cluster");
         if (!mayBeWildcard || !isBound(each -> each instanceof IamResource.Wildcard)) {
-            tableNamesIn(request).forEach(this::checkLookup);
+            request.tableNames().forEach(this::checkLookup);
         }
-    }
-
-    private static List<String> tableNamesIn(AdminRequest request) {
-        return switch (request) {
-            case AdminRequest.CreateTable create -> List.of(create.table().name());
-            case AdminRequest.DescribeTable describe -> List.of(describe.tableName());
-            case AdminRequest.UpdateTable update -> List.of(update.tableName());
-            case AdminRequest.DeleteTable delete -> List.of(delete.tableName());
-            case AdminRequest.DescribePolicy describe -> List.of(describe.tableName());
-            case AdminRequest.ChangePolicy change -> List.of(change.tableName());
-            case AdminRequest.DescribeStream describe -> List.of(describe.stream().tableName());
-            case AdminRequest.DescribeStreamShards shards -> List.of(shards.stream().tableName());
-            case AdminRequest.AboutStreamResource about -> List.of(about.stream().tableName());
-            case AdminRequest.DescribeRecovery describe -> List.of(describe.tableName());
-            case AdminRequest.ChangeRecovery change -> List.of(change.tableName());
-            case AdminRequest.RestoreTable restore ->
-                    List.of(restore.source().name(), restore.target().name());
-            case AdminRequest.CreateBackup create -> List.of(create.tableName());
-            case AdminRequest.DescribeBackup describe -> List.of(describe.key().tableName());
-            case AdminRequest.DeleteBackup delete -> List.of(delete.key().tableName());
-            case AdminRequest.RestoreBackup restore ->
-                    List.of(restore.key().tableName(), restore.target().name());
-            case AdminRequest.StartTransfer start -> List.of(start.table().name());
-            case AdminRequest.ListTransfers list -> list.tableName().stream().toList();
-            default -> List.of();
-        };
     }
 
     private void check(boolean isBound, String called) {

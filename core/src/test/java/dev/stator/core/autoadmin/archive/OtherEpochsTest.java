@@ -18,7 +18,10 @@ import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -135,9 +138,14 @@ class OtherEpochsTest implements OldArchivePort {
         return listing().tables().getLast().window().orElseThrow().contains(millis * 1000);
     }
 
-    private LossListing losses() {
+    private ArchiveCall.Losses losses() {
         world.run(2_500);
-        return ((AdminResponse.Losses) world.ask(new AdminRequest.ListLosses(10))).listing();
+        AdminResponse told = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
+        return ((LossListing) ((AdminResponse.Answered) told).answer()).losses();
+    }
+
+    private static AdminRequest accepting(String id) {
+        return new AdminRequest.ForwardedWrite(new AcceptLoss(id));
     }
 
     @Test
@@ -179,7 +187,7 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(has(recordedMillis)).as("only the manifest is read").isFalse();
         assertThat(losses().toString()).contains("the folder is gone");
         tell(first, new EpochCheck.Missing("the folder is gone"));
-        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        world.ask(accepting(losses().losses().getFirst().id()));
         succeed();
         assertThat(losses().losses()).isEmpty();
     }
@@ -330,7 +338,7 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(listing().status().orElseThrow().lastError()).isEqualTo("no answer");
 
         world.run(3_600_000);
-        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        world.ask(accepting(losses().losses().getFirst().id()));
         succeed();
         assertThat(losses().losses()).isEmpty();
         assertThat(listing().status().orElseThrow().lastError()).isEmpty();
@@ -360,7 +368,7 @@ class OtherEpochsTest implements OldArchivePort {
         store.publishedMillis = endMillis - 60_000;
         world.wallAheadMillis = store.publishedMillis - world.wallMillis();
         succeed();
-        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        world.ask(accepting(losses().losses().getFirst().id()));
         assertThat(losses().losses()).isEmpty();
         return store.epoch;
     }
@@ -395,7 +403,7 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(listing().epoch().orElseThrow().id()).isNotEqualTo(second);
         find(second, true, new Uploaded(RUN, 5));
         assertThat(losses().toString()).contains("a wall clock was wrong");
-        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        world.ask(accepting(losses().losses().getFirst().id()));
         succeed();
         assertThat(losses().losses()).isEmpty();
     }

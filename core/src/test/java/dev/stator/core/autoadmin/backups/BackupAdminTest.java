@@ -23,7 +23,10 @@ import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.BackupQuery;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.LossListing;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -258,8 +261,13 @@ class BackupAdminTest {
         assertThat(ask(new AdminRequest.DeleteBackup(backup.key()))).containsExactly(backup);
     }
 
-    private LossListing losses() {
-        return ((AdminResponse.Losses) world.ask(new AdminRequest.ListLosses(10))).listing();
+    private ArchiveCall.Losses losses() {
+        AdminResponse told = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
+        return ((LossListing) ((AdminResponse.Answered) told).answer()).losses();
+    }
+
+    private static AdminRequest accepting(String id) {
+        return new AdminRequest.ForwardedWrite(new AcceptLoss(id));
     }
 
     private void lose(Backup backup) {
@@ -295,13 +303,13 @@ class BackupAdminTest {
 
         assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
         assertThat(now(backup).isLost()).isTrue();
-        assertThat(losses().backups()).isOne();
+        assertThat(losses().lostBackups()).isOne();
         assertThat(refused(restore(backup, "lost")).message()).contains("has lost items", CAUSE);
         assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains(backup.id());
 
         repair();
         assertThat(now(backup)).isEqualTo(backup);
-        assertThat(losses()).isEqualTo(LossListing.NONE);
+        assertThat(losses()).isEqualTo(LossListing.NONE.losses());
     }
 
     @Test
@@ -312,7 +320,7 @@ class BackupAdminTest {
         isStoreDown = true;
         changeLeader();
         assertThat(now(backup).isLost()).isTrue();
-        assertThat(losses().backups()).isOne();
+        assertThat(losses().lostBackups()).isOne();
 
         isStoreDown = false;
         repair();
@@ -324,11 +332,11 @@ class BackupAdminTest {
     @Test
     void onlyALostBackupCanBeGivenUp() {
         Backup backup = complete(create());
-        AdminRequest acceptance = new AdminRequest.AcceptLoss(backup.key().path());
+        AdminRequest acceptance = accepting(backup.key().path());
         assertThat(refused(acceptance).message()).contains("is not lost");
 
         lose(backup);
-        assertThat(world.ask(acceptance)).isEqualTo(new AdminResponse.Losses(LossListing.NONE));
+        assertThat(world.ask(acceptance)).isEqualTo(new AdminResponse.Answered(LossListing.NONE));
         changeLeader();
 
         assertThat(now(backup).state()).isInstanceOf(Backup.GivenUp.class);
@@ -346,7 +354,7 @@ class BackupAdminTest {
         lose(backup);
 
         assertThat(now(backup).isCreating()).isTrue();
-        assertThat(refused(new AdminRequest.AcceptLoss(backup.key().path())).message())
+        assertThat(refused(accepting(backup.key().path())).message())
                 .contains("finish the upgrade");
         isStoreDown = true;
         assertThat(now(backup)).isEqualTo(backup);
@@ -377,19 +385,19 @@ class BackupAdminTest {
     void aWindowIsGivenUpOnlyOnceTheArchiveSaysSo() {
         lostMoments =
                 List.of(new ArchivedMoments.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
-        LossListing.Loss loss = losses().losses().getFirst();
+        ArchiveCall.Loss loss = losses().losses().getFirst();
         assertThat(loss.detail()).contains(SOURCE, CAUSE);
 
-        long early = world.begin(new AdminRequest.AcceptLoss(loss.id()));
+        long early = world.begin(accepting(loss.id()));
         world.run(3_000);
         assertThat(world.answer(early)).isInstanceOf(AdminResponse.Failed.class);
         assertThat(leader().assignments.getLast().acceptedLosses()).containsExactly(source);
 
-        long stored = world.begin(new AdminRequest.AcceptLoss(loss.id()));
+        long stored = world.begin(accepting(loss.id()));
         world.run(500);
         lostMoments = List.of();
         world.run(3_000);
-        assertThat(world.answer(stored)).isEqualTo(new AdminResponse.Losses(LossListing.NONE));
+        assertThat(world.answer(stored)).isEqualTo(new AdminResponse.Answered(LossListing.NONE));
     }
 
     @Test
@@ -397,9 +405,9 @@ class BackupAdminTest {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
         configureArchive(false);
 
-        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        world.ask(accepting(losses().losses().getFirst().id()));
 
-        assertThat(losses()).isEqualTo(LossListing.NONE);
+        assertThat(losses()).isEqualTo(LossListing.NONE.losses());
     }
 
     @Test

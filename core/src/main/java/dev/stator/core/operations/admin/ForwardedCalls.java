@@ -1,0 +1,52 @@
+package dev.stator.core.operations.admin;
+
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.DerivedCodec;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.error.ApiException;
+import java.util.function.Consumer;
+
+/** Forwards operators' calls to auto-admin, which checks their members. */
+final class ForwardedCalls {
+    private static final int CALL_BYTES_MAX = 64 << 10;
+
+    private ForwardedCalls() {}
+
+    static <A extends ControlCall.Answer> void answer(
+            ControlCall<A> call, OperationContext context) {
+        ask(call, context, answer -> context.answer(new OperatorResponse<>(call, answer)));
+    }
+
+    @SuppressWarnings("unchecked") // Answered.to has paired the answer with the call.
+    static <A extends ControlCall.Answer> void ask(
+            ControlCall<A> call, OperationContext context, Consumer<A> then) {
+        checkEncoding(call);
+        ControlPlane.forward(
+                context,
+                context.operation().isReadOnly()
+                        ? new AdminRequest.ForwardedRead(call)
+                        : new AdminRequest.ForwardedWrite(call),
+                AdminResponse.Answered.class,
+                told -> then.accept((A) told.answer()));
+    }
+
+    /** A message that its receiver cannot read would end the connection between two nodes. */
+    private static void checkEncoding(ControlCall<?> call) {
+        BinaryWriter out = new BinaryWriter();
+        DerivedCodec.writeControlCall(out, call);
+        CallMembers.require(
+                out.size() <= CALL_BYTES_MAX,
+                "The call has more than " + CALL_BYTES_MAX + " bytes");
+        try {
+            DerivedCodec.readControlCall(new BinaryReader(out.toByteArray()));
+        } catch (MalformedEncodingException e) {
+            throw ApiException.validation("A number of the call is negative or out of range");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.stator.model.admin;
+
+import dev.stator.generator.Default;
+import dev.stator.generator.Inline;
+import dev.stator.generator.Tag;
+import dev.stator.model.admin.ArchiveCall.Losses;
+import java.util.List;
+
+/**
+ * A call that auto-admin answers. The router forwards the record as it is, and returns the record
+ * of the answer, so both also have tags and a derived codec. A call states its feature level.
+ *
+ * <p>Each nested interface holds the calls of one feature of auto-admin.
+ */
+public sealed interface ControlCall<A extends ControlCall.Answer> extends OperatorCall<A> {
+    sealed interface Answer {}
+
+    sealed interface AboutBackups<A extends Answer> extends ControlCall<A> {}
+
+    /**
+     * Asks what is lost, in all accounts.
+     *
+     * @param limit the most losses that are listed; all are counted
+     */
+    @Tag(value = 1, since = 10)
+    record ListLosses(@Default("200") int limit) implements AboutBackups<LossListing> {
+        public static final int LIMIT_MAX = 200;
+    }
+
+    /** Gives up a lost backup or window for good. Its answer counts the losses that remain. */
+    @Tag(value = 2, since = 10)
+    record AcceptLoss(String id) implements AboutBackups<LossListing> {}
+
+    /**
+     * @param complete false while the archive has not been read, so that more windows may be lost
+     */
+    @Tag(1)
+    record LossListing(@Inline Losses losses, boolean complete) implements Answer {
+        public static final LossListing NONE =
+                new LossListing(new Losses(0, 0, 0, List.of()), true);
+    }
+}
