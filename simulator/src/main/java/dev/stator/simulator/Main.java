@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
             "                                              the long run of docs/internals/simulation.md",
             "  stator-simulator --seed 1 --faults crash,partition",
             "  stator-simulator --seed 1 --nodes 50 --partitions 10000 --clients 50",
-            "                                              the large cluster of docs/internals/scale.md",
+            "                                              the large cluster of docs/internals/simulation.md",
             "  stator-simulator --seeds 1..5 --plant ACKNOWLEDGE_BEFORE_SYNC"
         })
 public final class Main implements Callable<Integer> {
