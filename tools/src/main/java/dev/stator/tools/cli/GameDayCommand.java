@@ -71,7 +71,7 @@ final class GameDayCommand implements Callable<Integer> {
                         "Starts six nodes on this machine, at addresses of 127.0.0.0/8, and makes one fault after the"
                                 + " other while clients work. Measures what the clients see, and how long Stator takes to report"
                                 + " the fault and to recover. Checks that no acknowledged write is lost. All scenarios take"
-                                + " about six minutes. See docs/operate/game-days.md for the objectives.",
+                                + " about six minutes. See docs/internals/verification.md for the objectives.",
                         "")
                 .footer(
                         "",

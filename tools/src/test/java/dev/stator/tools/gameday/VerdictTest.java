@@ -217,7 +217,7 @@ class VerdictTest {
 
     @Test
     void theManualStatesTheObjectives() throws IOException {
-        String page = Files.readString(Path.of("../docs/operate/game-days.md"));
+        String page = Files.readString(Path.of("../docs/internals/verification.md"));
         for (Scenario scenario : Scenario.values()) {
             Objectives bounds = scenario.objectives();
             assertThat(page)

@@ -27,7 +27,7 @@ import java.util.List;
  * record     kind(1) group table lsn [dating], then by kind. With a dating, the kind is 16 higher
  *   1 entry      versions
  *   2 split      child range
- *   3 mark       range settled(8) last(1)
+ *   3 mark       range settled(8) demand
  *   4 base page  base(8) page versions
  *   5 base end   base(8) pages range valid-from(8)
  *   6 digest     entries digest(8)
