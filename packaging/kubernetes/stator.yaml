@@ -1,5 +1,5 @@
 # Stator on Kubernetes: three zones, one node in each. Before `kubectl apply -f`, set what is marked with CHANGE.
-# docs/operate/kubernetes.md tells how to grow, shrink and upgrade the cluster, and how to replace a volume.
+# docs/operate/cluster.md tells how to grow, shrink and upgrade the cluster, and how to replace a volume.
 apiVersion: v1
 kind: ConfigMap
 metadata:

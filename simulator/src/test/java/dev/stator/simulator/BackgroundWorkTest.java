@@ -47,8 +47,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Measures the rates of docs/operate/fairness.md, without clients and beside reads that take all of
- * a shard's processor under a {@link CostModel}.
+ * Measures the rates of docs/adr/overload.md, without clients and beside reads that take all of a
+ * shard's processor under a {@link CostModel}.
  */
 class BackgroundWorkTest {
     private static final double MIB = 1 << 20;

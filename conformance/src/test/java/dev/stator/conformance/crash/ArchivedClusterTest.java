@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * Three processes archive into MinIO with a key, while the store and a node fail. Then comes the
- * drill of docs/operate/disasters.md: every disk goes, and a new cluster gets all from MinIO.
+ * drill of docs/protect/lost-cluster.md: every disk goes, and a new cluster gets all from MinIO.
  */
 class ArchivedClusterTest {
     private static final KeyedTable TABLE = new KeyedTable("songs", "p");

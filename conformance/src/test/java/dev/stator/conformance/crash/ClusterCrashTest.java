@@ -41,7 +41,7 @@ class ClusterCrashTest {
         cluster.stop();
     }
 
-    /** How long writers waited, for docs/operate/failures.md. */
+    /** How long writers waited, for docs/benchmarks.md. */
     private static void report(List<String> survivors, Writers writers) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String node : survivors) {

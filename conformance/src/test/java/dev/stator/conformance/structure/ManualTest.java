@@ -126,13 +126,14 @@ class ManualTest {
                                 .toList());
     }
 
-    /** The first column quotes messages, with an ellipsis for each part that varies. */
+    /** The first column and the sentences "logs `…`" quote messages; "…" is a part that varies. */
     @Test
     void troubleshootingQuotesMessagesOfTheCode() throws IOException {
         String sources = JOINED_LITERALS.matcher(mainSources()).replaceAll("");
-        String page = prose(DOCS.resolve("operate/troubleshooting.md"));
+        String page = prose(DOCS.resolve("operate/failures.md"));
         Set<String> messages = found(CODED, String.join("\n", found(FIRST_CELL, page)));
         assertThat(messages).isNotEmpty();
+        messages.addAll(found(Pattern.compile("(?:logs|fail with) `([^`]+)`"), page));
         messages.removeIf(message ->
                 Stream.of(message.split("…", -1)).map(String::strip).allMatch(sources::contains));
         assertThat(messages).as("messages that the code does not have").isEmpty();

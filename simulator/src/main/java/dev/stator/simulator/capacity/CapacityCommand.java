@@ -51,7 +51,7 @@ public final class CapacityCommand implements Callable<Integer> {
     @Option(
             names = "--plots",
             paramLabel = "DIR",
-            description = "Writes the four plots of docs/use/capacity.md into this directory.")
+            description = "Writes the four plots of docs/internals/capacity into this directory.")
     private @Nullable Path plots;
 
     @SuppressWarnings("UnusedVariable") // Read by picocli.

@@ -8,7 +8,7 @@ import dev.stator.model.table.ProvisionedThroughput;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The runs behind the plots of docs/use/capacity.md. Each has three routers. */
+/** The runs behind the plots in docs/internals/capacity. Each has three routers. */
 final class CapacityPlots {
     private static final String UNIT = "write units a second";
     private static final int ROUTERS = 3;

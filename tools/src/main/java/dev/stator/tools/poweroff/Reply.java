@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * The outcome of a call of the workload, and the answer where it is done. What an error says of a
- * write is what docs/use/errors.md promises.
+ * write is what docs/use/guarantees.md promises.
  */
 record Reply(Outcome outcome, Json answer) {
     private static final int SERVER_ERROR = 500;
