@@ -6,7 +6,25 @@ import java.io.IOException;
 public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final String file;
+    private final transient Remark reason;
+
     public UnreadableFileException(String file, String reason) {
-        super(file + ": " + reason);
+        this(file, Remark.of(reason));
+    }
+
+    public UnreadableFileException(String file, Remark reason) {
+        super(file + ": " + reason.withFlags());
+        this.file = file;
+        this.reason = reason;
+    }
+
+    public Remark reason() {
+        return reason;
+    }
+
+    /** Returns the message for a user who has no flags. */
+    public String withoutFlags() {
+        return file + ": " + reason.withoutFlags();
     }
 }

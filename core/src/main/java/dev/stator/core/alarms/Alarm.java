@@ -16,6 +16,9 @@ public record Alarm(
         String message,
         long sinceMillis,
         long untilMillis) {
+    /** Begins the subject of an alarm about a certificate. */
+    public static final String OF_CERTIFICATE = "certificate ";
+
     public boolean fires() {
         return untilMillis == 0;
     }
@@ -29,7 +32,7 @@ public record Alarm(
     public boolean isOfItsNode() {
         return subject.isEmpty()
                 ? !name.equals(AlarmKind.BACKUPS_LOST.title())
-                : subject.startsWith("certificate ");
+                : subject.startsWith(OF_CERTIFICATE);
     }
 
     public boolean overlaps(Alarm other) {

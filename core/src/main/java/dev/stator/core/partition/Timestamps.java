@@ -8,6 +8,7 @@ import dev.stator.core.wire.PartitionResponse.Refused;
 import dev.stator.core.wire.PartitionResponse.Served;
 import dev.stator.core.wire.PartitionResponse.Untimely;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.Messages;
 import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +205,7 @@ final class Timestamps {
                         + group.value()
                         + " has timestamps that are "
                         + TimeUnit.MICROSECONDS.toSeconds(micros)
-                        + " s ahead of the clock: a wall clock was ahead, or is behind. Its items that have them take no write transactions until then. Nothing was done.";
+                        + Messages.AHEAD_OF_THE_CLOCK;
         return new Refused(new ApiError.ServiceUnavailable(message), 0);
     }
 

@@ -136,6 +136,11 @@ class UnboundCallsTest extends RouterFixture {
     }
 
     @Test
+    void aClientChangesNothingBesideItsTables() {
+        assertCoveredOnlyBy(context -> context.callAdmin(new AdminRequest.CancelJob(1), _ -> {}));
+    }
+
+    @Test
     void aMemberIsBoundWithAnActionOfItsOwn() {
         assertCoveredOnlyBy(context -> context.bind(IamAction.OF_MEMBERS, TABLE));
     }

@@ -2,6 +2,7 @@ package dev.stator.interchange.csv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.json.Documents;
 import dev.stator.interchange.json.JsonWriter;
@@ -37,8 +38,19 @@ public enum CellType {
     public static final class BadCellException extends Exception {
         private static final long serialVersionUID = 1L;
 
+        private final transient Remark reason;
+
         BadCellException(String reason) {
-            super(reason, null, false, false);
+            this(Remark.of(reason));
+        }
+
+        BadCellException(Remark reason) {
+            super(reason.withFlags(), null, false, false);
+            this.reason = reason;
+        }
+
+        Remark reason() {
+            return reason;
         }
     }
 

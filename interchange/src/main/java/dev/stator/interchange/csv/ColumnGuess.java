@@ -1,5 +1,6 @@
 package dev.stator.interchange.csv;
 
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,6 +14,8 @@ final class ColumnGuess {
     private static final int DIGITS_MAX = 15;
     private static final int THOUSAND_DIGITS = 3;
     private static final String AROUND_DIGITS = "+-\u2212.,eE()%" + DecimalMark.BETWEEN_THOUSANDS;
+
+    private static final Remark NOTHING = Remark.of("");
 
     private final String name;
     private final char separator;
@@ -29,8 +32,8 @@ final class ColumnGuess {
 
     private boolean bool = true;
     private String trueStyle = "";
-    private String against = "";
-    private String againstComma = "";
+    private Remark against = NOTHING;
+    private Remark againstComma = NOTHING;
 
     /**
      * @param separator of the cells; beside a semicolon either mark may be the decimal one
@@ -88,28 +91,35 @@ final class ColumnGuess {
         if (comma) {
             comma = isNumber(cell, ',');
             commas.lookAt(cell);
-            againstComma = comma ? "" : told(cell, line);
+            againstComma = comma ? NOTHING : told(cell, line);
         }
         if (looksNumeric(cell)) {
             numeric++;
         }
-        if (against.isEmpty() && !pointed) {
+        if (against.fact().isEmpty() && !pointed) {
             against = told(cell, line);
         }
     }
 
-    private String told(String cell, long line) {
+    private Remark told(String cell, long line) {
         String told = "\"" + Shown.text(cell) + "\" in line " + line;
-        String flag = Shown.flag("--types", name, "N");
         if (cell.equals(ConsoleCells.NULL)) {
-            return told + " is no number; " + flag + " makes numbers and nulls of the column";
+            return new Remark(
+                    told + " is no number",
+                    "; "
+                            + Shown.flag("--types", name, "N")
+                            + " makes numbers and nulls of the column",
+                    "; "
+                            + Shown.flag("the heading", name, "N")
+                            + ", with a type in the key's heading too and 'null for null, makes numbers and nulls");
         }
         return DecimalMark.isNumber(cell)
-                ? told
-                        + " would not come back from a number as it is; "
-                        + flag
-                        + " makes numbers of it"
-                : told + " is no number; " + flag + " refuses such rows only";
+                ? Remark.ofType(
+                        told + " would not come back from a number as it is",
+                        name,
+                        "N",
+                        "makes numbers of it")
+                : Remark.ofType(told + " is no number", name, "N", "refuses such rows only");
     }
 
     /** Lower case, upper case, or a capital first. */
@@ -185,20 +195,25 @@ final class ColumnGuess {
     }
 
     /** What one may want to know of a column that could have been numbers. */
-    Optional<String> note() {
+    Optional<Remark> note() {
         boolean wasNear = type() == CellType.S && 2 * numeric > cells - nulls;
         if (isDoubtful()) {
+            Remark typed =
+                    Remark.ofType(
+                            Shown.text(name)
+                                    + ": text, since its mark may stand between thousands or before decimals",
+                            name,
+                            "N",
+                            "makes numbers of it");
             return Optional.of(
-                    Shown.text(name)
-                            + ": text, since its mark may stand between thousands or before decimals; "
-                            + Shown.flag("--types", name, "N")
-                            + " makes numbers of it, with --decimal-comma if that is what it is");
+                    new Remark(
+                            typed.fact(),
+                            typed.byFlags() + ", with --decimal-comma if that is what it is",
+                            typed.byFile() + " once they are written like 1234.56"));
         }
+        Remark cause = commas.seen && !againstComma.fact().isEmpty() ? againstComma : against;
         return wasNear
-                ? Optional.of(
-                        Shown.text(name)
-                                + ": text, since "
-                                + (commas.seen && !againstComma.isEmpty() ? againstComma : against))
+                ? Optional.of(cause.after(Shown.text(name) + ": text, since "))
                 : Optional.empty();
     }
 }

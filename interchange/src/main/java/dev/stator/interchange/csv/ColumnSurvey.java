@@ -1,11 +1,12 @@
 package dev.stator.interchange.csv;
 
+import dev.stator.interchange.Notes;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.csv.Heading.Style;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +89,7 @@ final class ColumnSurvey {
     }
 
     /** Decides, after the rows were added. */
-    List<Column> columns(Consumer<String> notes) {
+    List<Column> columns(Notes notes) {
         if (isNumbered()) {
             notes.accept("the first column has no name and counts the rows; it is left out");
         }
@@ -104,46 +105,48 @@ final class ColumnSurvey {
         return decided;
     }
 
-    private Column known(Evidence column, CellType type, Consumer<String> notes) {
+    private Column known(Evidence column, CellType type, Notes notes) {
         String name = column.heading.name();
         if (column.mark.isOpen() && layout.shape().separator() == ';') {
-            notes.accept(
-                    Shown.text(name)
-                            + ": 1.234 is taken for less than two;"
-                            + " --decimal-comma makes more than a thousand of it");
+            notes.remark(
+                    new Remark(
+                            Shown.text(name) + ": 1.234 is taken for less than two",
+                            "; --decimal-comma makes more than a thousand of it",
+                            "; write numbers like 1234.56"));
         }
         return new Column(
                 name, type, type == CellType.N ? column.mark : null, column.heading.style());
     }
 
-    private Column guessed(Evidence column, boolean isOfConsole, Consumer<String> notes) {
+    private Column guessed(Evidence column, boolean isOfConsole, Notes notes) {
         String name = column.heading.name();
-        Optional<String> note = column.guess.note();
+        Optional<Remark> note = column.guess.note();
         if (column.guess.type() != CellType.S || note.isPresent()) {
-            note.ifPresent(notes);
+            note.ifPresent(notes::remark);
             DecimalMark mark = column.guess.hasDecimalComma() ? new DecimalMark(true) : null;
             return new Column(name, column.guess.type(), mark, Style.PLAIN);
         }
         ConsoleCells cells = column.console;
         String about = Shown.text(name) + ": ";
-        String keep = "; " + Shown.flag("--types", name, "S") + " keeps the text";
+        Remark keep =
+                Remark.ofType(", as the AWS console writes them", name, "S", "keeps the text");
         if (isAllQuoted && cells.areBooleansAndNulls()) {
-            notes.accept(about + "booleans and nulls, as the AWS console writes them" + keep);
+            notes.remark(keep.after(about + "booleans and nulls"));
             return new Column(name, CellType.BOOL, null, Style.PLAIN);
         }
         if (cells.hasTyped()
                 || (isAllQuoted && cells.hasLookAlike())
                 || (isOfConsole && cells.nulls() > 0)) {
-            notes.accept(
-                    about + "lists, maps, sets or nulls, as the AWS console writes them" + keep);
+            notes.remark(keep.after(about + "lists, maps, sets or nulls"));
             return new Column(name, null, null, Style.PLAIN);
         }
         if (!cells.plainJson().isEmpty()) {
-            notes.accept(
-                    about
-                            + "text that looks like JSON; "
-                            + Shown.flag("--types", name, cells.plainJson())
-                            + " reads it as such");
+            notes.remark(
+                    Remark.ofType(
+                            about + "text that looks like JSON",
+                            name,
+                            cells.plainJson(),
+                            "reads it as such"));
         } else if (isAllQuoted && cells.nulls() > 0) {
             notes.accept(about + "text, also where a cell says null (" + cells.nulls() + ")");
         }

@@ -4,9 +4,11 @@ import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.BrokenRecord;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.OversizeRecord;
 import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.csv.CsvRow.Flaw;
 import dev.stator.interchange.csv.Heading.Style;
@@ -16,7 +18,6 @@ import dev.stator.model.AttributesBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class CsvItemReader implements RecordReader {
     private final int namedWidth;
     private final boolean isNumbered;
     private final boolean isPadded;
-    private final Consumer<String> notes;
+    private final Notes notes;
     private final Tally shortRows;
     private final Tally quotesAsText;
     private final Tally spanningRows;
@@ -57,8 +58,7 @@ public final class CsvItemReader implements RecordReader {
      * @param head the beginning of the text
      * @param notes hears what was guessed or left out, now and while rows are read
      */
-    public CsvItemReader(
-            Source source, String file, byte[] head, CsvOptions options, Consumer<String> notes)
+    public CsvItemReader(Source source, String file, byte[] head, CsvOptions options, Notes notes)
             throws IOException {
         this.file = file;
         this.notes = notes;
@@ -77,11 +77,11 @@ public final class CsvItemReader implements RecordReader {
         isNumbered = survey.isNumbered();
         isPadded = layout.isPadded();
         namedWidth = layout.namedWidth();
-        shortRows = new Tally("have fewer cells than the header; --strict refuses them", notes);
+        shortRows = new Tally(Flaw.lenient("have fewer cells than the header", "them"), notes);
         quotesAsText =
-                new Tally("have a quote that is taken for text; --strict refuses them", notes);
-        spanningRows = new Tally("have a cell with lines that look like rows", notes);
-        headers = new Tally("repeat the header, and are left out", notes);
+                new Tally(Flaw.lenient("have a quote that is taken for text", "them"), notes);
+        spanningRows = new Tally(Remark.of("have a cell with lines that look like rows"), notes);
+        headers = new Tally(Remark.of("repeat the header, and are left out"), notes);
         rows = new CsvRows(source.open(), file, layout.shape());
     }
 
@@ -104,7 +104,7 @@ public final class CsvItemReader implements RecordReader {
     public @Nullable ItemRecord next() throws IOException {
         for (CsvRow row = below(rows); row != null; row = below(rows)) {
             if (layout.repeatsHeader(row)) {
-                headers.add(row, () -> "repeats the header; it is left out");
+                headers.add(row, () -> Remark.of("repeats the header; it is left out"));
             } else {
                 last = row;
                 return record(row);
@@ -122,7 +122,7 @@ public final class CsvItemReader implements RecordReader {
             return new OversizeRecord(place, rows.oversize());
         }
         if (row.isBroken()) {
-            return new BrokenRecord(place, row.flaw().text(), row.text());
+            return new BrokenRecord(place, row.flaw().remark(), row.text());
         }
         if (row.cells().size() < namedWidth) {
             if (layout.shape().rules() == CsvOptions.Rules.STRICT) {
@@ -131,12 +131,14 @@ public final class CsvItemReader implements RecordReader {
             shortRows.add(
                     row,
                     () ->
-                            "%s: \"%s\" fills the first columns; --strict refuses such rows"
-                                    .formatted(shortness(row), row.shown()));
+                            Flaw.lenient(
+                                    "%s: \"%s\" fills the first columns"
+                                            .formatted(shortness(row), row.shown()),
+                                    "such rows"));
         }
         if (row.flaw() != Flaw.NONE) {
             (row.flaw() == Flaw.SPANS_ROWS ? spanningRows : quotesAsText)
-                    .add(row, () -> "has " + row.flaw().text());
+                    .add(row, () -> row.flaw().remark().after("has "));
         }
         return new Row(row, place);
     }
@@ -201,10 +203,12 @@ public final class CsvItemReader implements RecordReader {
                     continue;
                 }
                 if (column.name().isEmpty()) {
-                    throw bad(i, "the header has no name for this cell");
+                    throw bad(i, Remark.of("the header has no name for this cell"));
                 }
                 if (!item.put(column.name(), value(i, column, cell))) {
-                    throw bad(i, Shown.text(column.name()) + ": has a value in two columns");
+                    throw bad(
+                            i,
+                            Remark.of(Shown.text(column.name()) + ": has a value in two columns"));
                 }
             }
             return new Change.Put(item.toItem());
@@ -218,11 +222,11 @@ public final class CsvItemReader implements RecordReader {
             try {
                 return column.read(CsvRow.text(cell));
             } catch (CellType.BadCellException e) {
-                throw bad(index, Shown.text(column.name()) + ": " + e.getMessage());
+                throw bad(index, e.reason().after(Shown.text(column.name()) + ": "));
             }
         }
 
-        private BadRecordException bad(int index, String reason) {
+        private BadRecordException bad(int index, Remark reason) {
             return new BadRecordException(new Place(file, row.line(), 1L + index), reason);
         }
     }

@@ -1,5 +1,7 @@
 package dev.stator.interchange.csv;
 
+import dev.stator.interchange.Notes;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.Heading.Style;
@@ -24,7 +26,7 @@ record CsvLayout(
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     /** Looks at the beginning of a table. */
-    static CsvLayout of(byte[] head, String file, CsvOptions options, Consumer<String> notes)
+    static CsvLayout of(byte[] head, String file, CsvOptions options, Notes notes)
             throws IOException {
         CsvSample sample = CsvSample.best(head, options);
         if (!options.columns().isEmpty()) {
@@ -47,8 +49,11 @@ record CsvLayout(
         CsvSample cut = isOneColumn ? CsvSample.of(head, CsvRows.NO_SEPARATOR, options) : sample;
         CsvLayout layout = of(cut, header, headings, options).checked(file, options);
         if (isOneColumn && sample.rows().stream().anyMatch(row -> row.cells().size() > 1)) {
-            notes.accept(
-                    "the header has one column, so each line is one cell, with its commas; --separator names a separator");
+            notes.remark(
+                    new Remark(
+                            "the header has one column, so each line is one cell, with its commas",
+                            "; --separator names a separator",
+                            "; give the header a name for each cell if that is wrong"));
         }
         noteAbove(header, sample, notes);
         noteTypesInNames(header, headings, notes);
@@ -101,13 +106,13 @@ record CsvLayout(
     private static void checkReadable(CsvRow header, String file) throws UnreadableFileException {
         if (header.isBroken()) {
             throw new UnreadableFileException(
-                    file, "line " + header.line() + ": " + header.flaw().text());
+                    file, header.flaw().remark().after("line " + header.line() + ": "));
         }
         for (String cell : header.cells()) {
             if (!CsvRow.isAscii(cell) && !TextFile.isUtf8(CsvRow.bytes(cell))) {
                 throw new UnreadableFileException(
                         file,
-                        "line " + header.line() + ": " + TextFile.notUtf8(CsvRow.bytes(cell)));
+                        TextFile.notUtf8(CsvRow.bytes(cell)).after("line " + header.line() + ": "));
             }
         }
     }
@@ -164,10 +169,11 @@ record CsvLayout(
             if (!names.contains(key)) {
                 throw new UnreadableFileException(
                         file,
-                        ("no column is named \"%s\", as the table's key is; %s has %s. If its cells are separated"
-                                        + " otherwise, give --separator; if it is no header, give the names with --columns;"
-                                        + " else rename the column, or give another --key")
-                                .formatted(key, where, Shown.names(names)));
+                        new Remark(
+                                "no column is named \"%s\", as the table's key is; %s has %s"
+                                        .formatted(key, where, Shown.names(names)),
+                                ". If its cells are separated otherwise, give --separator; if it is no header, give the names with --columns; else rename the column, or give another --key",
+                                ". Begin the file with a header that has this name, separated by commas, semicolons, tabs or |"));
             }
         }
         return this;

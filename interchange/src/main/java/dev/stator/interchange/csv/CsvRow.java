@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.OversizeRecord;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import java.util.BitSet;
 import java.util.List;
@@ -20,24 +21,42 @@ import java.util.List;
 record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw flaw) {
     /** What is odd about a row. */
     enum Flaw {
-        NONE(""),
-        QUOTE_AS_TEXT(
-                "a quote that encloses no cell and is taken for text; --strict refuses such rows"),
+        NONE(Remark.of("")),
+        QUOTE_AS_TEXT(lenient("a quote that encloses no cell and is taken for text", "such rows")),
         SPANS_ROWS(
-                "a cell in quotes that spans lines that look like rows; --no-quotes makes rows of them"),
+                ofQuotes(
+                        "a cell in quotes that spans lines that look like rows",
+                        "makes rows of them")),
         BROKEN_QUOTE(
-                "a quote that is not closed, or text behind one that is; --no-quotes reads quotes as text"),
-        TOO_MANY_CELLS("the row has more than 16,384 cells"),
-        OVERSIZE(OversizeRecord.REASON);
+                ofQuotes(
+                        "a quote that is not closed, or text behind one that is",
+                        "reads quotes as text")),
+        TOO_MANY_CELLS(Remark.of("the row has more than 16,384 cells")),
+        OVERSIZE(Remark.of(OversizeRecord.REASON));
 
-        private final String text;
+        @SuppressWarnings("ImmutableEnumChecker") // A record of strings.
+        private final Remark remark;
 
-        Flaw(String text) {
-            this.text = text;
+        Flaw(Remark remark) {
+            this.remark = remark;
         }
 
-        String text() {
-            return text;
+        Remark remark() {
+            return remark;
+        }
+
+        /** Returns the remark on rows that only the lenient rules take. */
+        static Remark lenient(String fact, String rows) {
+            return new Remark(
+                    fact, "; --strict refuses " + rows, "; correct the file if that is wrong");
+        }
+
+        /** Returns the remark on a quote that may be meant as text. */
+        static Remark ofQuotes(String fact, String effect) {
+            return new Remark(
+                    fact,
+                    "; --no-quotes " + effect,
+                    "; to keep a quote as text, double it and put its cell in quotes");
         }
     }
 

@@ -79,8 +79,11 @@ final class CsvRows implements Closeable {
             if (bytesToWaste < 0) {
                 throw new UnreadableFileException(
                         window.place().file(),
-                        "line %d has a quote that is not closed, as many before it; --no-quotes reads quotes as text"
-                                .formatted(row.line()));
+                        CsvRow.Flaw.ofQuotes(
+                                "line "
+                                        + row.line()
+                                        + " has a quote that is not closed, as many before it",
+                                "reads quotes as text"));
             }
             window.advance(length);
             if (!row.isBlank()) {

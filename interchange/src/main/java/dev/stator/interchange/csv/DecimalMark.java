@@ -1,5 +1,6 @@
 package dev.stator.interchange.csv;
 
+import dev.stator.interchange.Remark;
 import java.util.regex.Pattern;
 
 /**
@@ -111,8 +112,9 @@ final class DecimalMark {
             return cell.replace(',', '.');
         }
         throw new CellType.BadCellException(
-                "the comma may stand between thousands or before decimals: "
-                        + cell
-                        + "; --decimal-comma if it is the decimal one");
+                new Remark(
+                        "the comma may stand between thousands or before decimals: " + cell,
+                        "; --decimal-comma if it is the decimal one",
+                        "; write numbers like 1234.56"));
     }
 }

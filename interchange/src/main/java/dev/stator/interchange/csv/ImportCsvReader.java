@@ -70,7 +70,7 @@ public final class ImportCsvReader implements RecordReader {
         }
         Place place = new Place(file, row.line(), 1);
         return row.isBroken()
-                ? new BrokenRecord(place, row.flaw().text(), row.text())
+                ? new BrokenRecord(place, row.flaw().remark(), row.text())
                 : new Row(place, row, columns, layout);
     }
 
@@ -161,7 +161,7 @@ public final class ImportCsvReader implements RecordReader {
                             place, Shown.text(name) + ": has a value in two columns");
                 }
             } catch (CellType.BadCellException e) {
-                throw new BadRecordException(place, Shown.text(name) + ": " + e.getMessage());
+                throw new BadRecordException(place, e.reason().after(Shown.text(name) + ": "));
             }
         }
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvOptions;
@@ -49,8 +50,11 @@ final class ExportFolder {
 
     private static final int DEPTH_MAX = 6;
     private static final int CHECKSUM_BYTES_MAX = 1 << 10;
-    private static final String WAY_OUT =
-            "; copy the export again, or name its data files to import them unchecked";
+    private static final Remark WAY_OUT =
+            new Remark(
+                    "; copy the export again, or ",
+                    "name its data files to import them unchecked",
+                    "put its data files alone into the table's folder to load them unchecked");
 
     private final Path folder;
 
@@ -70,7 +74,8 @@ final class ExportFolder {
         }
         if (folders.isEmpty() && !holding(STARTED, root).isEmpty()) {
             throw new UnreadableFileException(
-                    root.toString(), "an export without manifests, which is unfinished" + WAY_OUT);
+                    root.toString(),
+                    WAY_OUT.after("an export without manifests, which is unfinished"));
         }
         return folders.stream().findFirst().map(ExportFolder::new);
     }
@@ -233,6 +238,6 @@ final class ExportFolder {
     }
 
     private static UnreadableFileException damaged(Path path, String problem) {
-        return new UnreadableFileException(path.toString(), problem + WAY_OUT);
+        return new UnreadableFileException(path.toString(), WAY_OUT.after(problem));
     }
 }

@@ -2,6 +2,7 @@ package dev.stator.interchange.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvHeader;
@@ -96,9 +97,9 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
      * @param notes hears what was guessed or left out, now and while records are read
      * @param bytesRead told how many bytes of the file have been read, again and again
      */
-    public RecordReader open(Consumer<String> notes, LongConsumer bytesRead) throws IOException {
+    public RecordReader open(Notes notes, LongConsumer bytesRead) throws IOException {
         InputStream in = text(bytesRead);
-        Consumer<String> named = note -> notes.accept(path + ": " + note);
+        Notes named = notes.about(path.toString());
         try {
             byte[] head = head(in);
             String name = path.toString();

@@ -1,5 +1,7 @@
 package dev.stator.interchange.files;
 
+import dev.stator.interchange.Notes;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.json.Documents;
@@ -12,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** A folder with items: an export of the service, a dynamodump, or any data files. */
 public final class ItemFolder {
@@ -27,8 +28,7 @@ public final class ItemFolder {
      * @param table chooses among the tables of a dynamodump
      * @param notes hears what is left out or could not be checked
      */
-    public static List<Path> dataFiles(Path folder, String table, Consumer<String> notes)
-            throws IOException {
+    public static List<Path> dataFiles(Path folder, String table, Notes notes) throws IOException {
         Optional<ExportFolder> export = ExportFolder.below(folder);
         List<Path> files;
         if (export.isPresent()) {
@@ -97,8 +97,7 @@ public final class ItemFolder {
         }
     }
 
-    private static void noteUnused(Path folder, Set<Path> files, Consumer<String> notes)
-            throws IOException {
+    private static void noteUnused(Path folder, Set<Path> files, Notes notes) throws IOException {
         Set<Path> used = new HashSet<>();
         for (Path file : files) {
             for (Path above = file.toAbsolutePath().normalize();
@@ -110,8 +109,11 @@ public final class ItemFolder {
         List<String> unused = new ArrayList<>();
         addUnused(folder, folder, used, unused);
         if (!unused.isEmpty()) {
-            notes.accept(
-                    folder + ": left out " + Shown.names(unused) + "; name a file to import it");
+            notes.remark(
+                    new Remark(
+                            folder + ": left out " + Shown.names(unused),
+                            "; name a file to import it",
+                            "; to load a file, move it beside the definition and name it after its table"));
         }
     }
 

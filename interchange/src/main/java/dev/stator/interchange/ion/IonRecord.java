@@ -8,6 +8,7 @@ import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.Place;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
@@ -85,7 +86,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
             }
             if (reader.next() != null) {
                 throw BadRecordException.malformed(
-                        place, "no Ion: there is more after the end of the item");
+                        place, Remark.of("no Ion: there is more after the end of the item"));
             }
             if (members.size() == 1 && members.get("Item") instanceof AttributeValue.M(var item)) {
                 return new Change.Put(new Item(item));
@@ -103,8 +104,9 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
         } catch (IonException | IOException | IllegalArgumentException | ArithmeticException e) {
             throw BadRecordException.malformed(
                     place,
-                    "no Ion: a malformed value, an undefined symbol, or an open quote or bracket in "
-                            + Shown.text(new String(text, StandardCharsets.UTF_8)));
+                    Remark.of(
+                            "no Ion: a malformed value, an undefined symbol, or an open quote or bracket in "
+                                    + Shown.text(new String(text, StandardCharsets.UTF_8))));
         }
     }
 

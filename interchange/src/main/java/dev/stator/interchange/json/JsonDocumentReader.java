@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.BrokenRecord;
 import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.OversizeRecord;
 import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public final class JsonDocumentReader implements RecordReader {
     private final Window window;
     private final String file;
     private final JsonTarget target;
-    private final Consumer<String> notes;
+    private final Notes notes;
 
     /** Null while the file is only searched for the names of tables. */
     private final @Nullable TableChoice choice;
@@ -66,7 +66,7 @@ public final class JsonDocumentReader implements RecordReader {
      * @param notes hears what was left out, after the last record
      */
     public JsonDocumentReader(
-            InputStream in, String file, JsonTarget target, Tables inFile, Consumer<String> notes) {
+            InputStream in, String file, JsonTarget target, Tables inFile, Notes notes) {
         this(in, file, target, new TableChoice(file, target.table(), inFile), notes);
     }
 
@@ -75,7 +75,7 @@ public final class JsonDocumentReader implements RecordReader {
             String file,
             JsonTarget target,
             @Nullable TableChoice choice,
-            Consumer<String> notes) {
+            Notes notes) {
         window = new Window(in, file);
         this.file = file;
         this.target = target;

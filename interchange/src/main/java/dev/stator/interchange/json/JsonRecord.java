@@ -6,6 +6,7 @@ import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.Place;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
 import java.util.SequencedMap;
@@ -35,7 +36,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
             throw BadRecordException.malformed(
                     placeOf(e.offset()),
                     TextFile.isUtf8(text)
-                            ? String.valueOf(e.getMessage())
+                            ? Remark.of(String.valueOf(e.getMessage()))
                             : TextFile.notUtf8(text));
         } catch (TypedValues.NotTypedException e) {
             throw new BadRecordException(place, String.valueOf(e.getMessage()));

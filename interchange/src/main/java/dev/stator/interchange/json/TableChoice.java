@@ -1,11 +1,12 @@
 package dev.stator.interchange.json;
 
+import dev.stator.interchange.Notes;
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.function.Consumer;
 
 /**
  * Decides which rows of a file are read where the file names tables: those of the target, or all if
@@ -57,9 +58,10 @@ final class TableChoice {
     private UnreadableFileException several(String names) {
         return new UnreadableFileException(
                 file,
-                "rows for several tables: "
-                        + names
-                        + "; import into one of these names, or give one file for each");
+                new Remark(
+                        "rows for several tables: " + names,
+                        "; import into one of these names, or give one file for each",
+                        "; name the file after no table to load them all"));
     }
 
     void leaveOutRow() {
@@ -67,11 +69,14 @@ final class TableChoice {
     }
 
     /** Reports the choice, after the last row. */
-    void report(Consumer<String> notes) {
+    void report(Notes notes) {
         if (rowsLeftOut > 0) {
-            notes.accept(
-                    "rows for several tables; those for %s are left out (%d), --table chooses"
-                            .formatted(Shown.names(leftOut), rowsLeftOut));
+            notes.otherTables(
+                    new Remark(
+                            "rows for several tables; those for %s are left out (%d)"
+                                    .formatted(Shown.names(leftOut), rowsLeftOut),
+                            ", --table chooses",
+                            "; a file that is named after no table loads them all"));
         }
         if (!chosen.isEmpty() && !target.isEmpty() && !chosen.equals(target)) {
             notes.accept(

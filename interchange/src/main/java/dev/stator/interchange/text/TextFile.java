@@ -2,6 +2,7 @@ package dev.stator.interchange.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.UnreadableFileException;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -213,13 +214,14 @@ public final class TextFile {
      * What to do about bytes that are no UTF-8, with the text as it would be in the code page that
      * is the likeliest.
      */
-    public static String notUtf8(byte[] text) {
+    public static Remark notUtf8(byte[] text) {
         String utf8 = new String(text, UTF_8);
         if (utf8.chars().anyMatch(c -> c >= 0x80 && c != REPLACEMENT)) {
             int bad = utf8.indexOf(REPLACEMENT);
-            return "a byte that is not UTF-8, as the rest is, behind \""
-                    + shown(utf8.substring(Math.max(0, bad - SHOWN_CHARS), bad))
-                    + "\"";
+            return Remark.of(
+                    "a byte that is not UTF-8, as the rest is, behind \""
+                            + shown(utf8.substring(Math.max(0, bad - SHOWN_CHARS), bad))
+                            + "\"");
         }
         String read = new String(text, Charset.forName("windows-1252"));
         int at = 0;
@@ -229,9 +231,11 @@ public final class TextFile {
         String shown =
                 read.substring(
                         Math.max(0, at - SHOWN_CHARS), Math.min(read.length(), at + SHOWN_CHARS));
-        return "not UTF-8, though the file marks nothing else; in windows-1252 it would be \""
-                + shown(shown)
-                + "\": if that is right, give --encoding=windows-1252";
+        String guess = "; in windows-1252 it would be \"" + shown(shown) + "\": if that is right, ";
+        return new Remark(
+                "not UTF-8, though the file marks nothing else",
+                guess + "give --encoding=windows-1252",
+                guess + "convert the file from windows-1252 to UTF-8");
     }
 
     private static String shown(String text) {

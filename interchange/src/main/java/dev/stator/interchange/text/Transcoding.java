@@ -2,6 +2,7 @@ package dev.stator.interchange.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Remark;
 import dev.stator.interchange.UnreadableFileException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,9 @@ final class Transcoding extends InputStream {
                     return false;
                 }
             } catch (CharacterCodingException e) {
-                throw new UnreadableFileException(file, "not in " + charset + ", see --encoding");
+                throw new UnreadableFileException(
+                        file,
+                        new Remark("not in " + charset, ", see --encoding", "; save it as UTF-8"));
             }
             chars.flip();
             int end = chars.limit();

@@ -70,5 +70,10 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
     /** The latest comes last. */
     record Events(List<ListedEvent> events) {}
 
-    record ListedEvent(Instant time, String event) {}
+    record ListedEvent(Instant time, String event) {
+        /** Events are stored and sent as text only, and the game day looks for this one. */
+        public static String ofNodeAway(String name) {
+            return "node '" + name + "' is away";
+        }
+    }
 }

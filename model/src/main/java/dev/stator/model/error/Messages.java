@@ -21,6 +21,13 @@ public final class Messages {
     public static final String TABLE_NAME_REQUIRED =
             "The parameter 'TableName' is required but was not present in the request";
 
+    // Only their texts tell these from other errors of their types, and the simulator has to.
+    public static final String STREAM_ALREADY_ENABLED =
+            "Table already has an enabled stream: TableName: ";
+    public static final String TIME_TO_LIVE_ALREADY = "TimeToLive is already ";
+    public static final String AHEAD_OF_THE_CLOCK =
+            " s ahead of the clock: a wall clock was ahead, or is behind. Its items that have them take no write transactions until then. Nothing was done.";
+
     // Conditions and queries.
     public static final String CONDITION_FAILED = "The conditional request failed";
     public static final String KEY_CONDITIONS_REQUIRED =

@@ -3,6 +3,7 @@ package dev.stator.server.console;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.csv.CsvColumns;
 import dev.stator.interchange.files.ItemFile;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -157,7 +157,7 @@ public enum FileConversion {
     }
 
     /** Keeps the first messages, and counts all. */
-    private static final class Messages implements Consumer<String> {
+    private static final class Messages implements Notes {
         private final List<String> first = new ArrayList<>();
         private long count;
 

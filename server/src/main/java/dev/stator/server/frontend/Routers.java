@@ -139,13 +139,14 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     @Override
     public void handle(ApiCall call) {
         RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
-        router.run(
-                call.request(),
-                new Caller(
-                        call.caller().accountId(),
-                        call.caller().accessKeyId(),
-                        access.regionFor(call.caller().region())),
-                call);
+        router.run(call.request(), callerOf(call, access), call);
+    }
+
+    /** Returns who has signed a request, as the router's authorizer sees it. */
+    public static Caller callerOf(ApiCall call, ClientAccess access) {
+        CallerIdentity signer = call.caller();
+        return new Caller(
+                signer.accountId(), signer.accessKeyId(), access.regionFor(signer.region()));
     }
 
     /** Tells whether the router of a call can ask a MemDS node. */

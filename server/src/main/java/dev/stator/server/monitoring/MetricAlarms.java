@@ -1,5 +1,6 @@
 package dev.stator.server.monitoring;
 
+import dev.stator.core.alarms.Alarm;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.ScrubFinding;
@@ -195,7 +196,7 @@ final class MetricAlarms {
                         days < EXPIRES_SOON_DAYS
                                 ? AlarmKind.CERTIFICATE_EXPIRES_SOON
                                 : AlarmKind.CERTIFICATE_EXPIRES,
-                        "certificate " + use,
+                        Alarm.OF_CERTIFICATE + use,
                         days < 0 ? "it expired %.1f days ago" : "it expires in %.1f days",
                         Math.abs(days));
             }

@@ -37,7 +37,7 @@ public final class Seed {
      */
     public Seed(SeedConfig config, LocalCalls calls, @Nullable Path notes) throws IOException {
         this.directory = config.path();
-        this.report = line -> config.report().accept(Advice.forSeed(line));
+        this.report = config.report();
         this.calls = calls;
         this.notes = new SeedNotes(notes);
     }
@@ -55,8 +55,8 @@ public final class Seed {
                     load(table, folder.sources(table.name()));
                 }
             }
-        } catch (UnreadableFileException | SeedException e) {
-            throw new SeedException(Advice.forSeed(String.valueOf(e.getMessage())));
+        } catch (UnreadableFileException e) {
+            throw new SeedException(e.withoutFlags());
         }
     }
 
@@ -68,7 +68,9 @@ public final class Seed {
             List<Source> files = new ArrayList<>();
             for (Source source : sources) {
                 if (Files.isDirectory(source.path())) {
-                    for (Path file : ItemFolder.dataFiles(source.path(), name, report)) {
+                    for (Path file :
+                            ItemFolder.dataFiles(
+                                    source.path(), name, new SeedRemarks(report, false))) {
                         files.add(new Source(file, false));
                     }
                 } else {

@@ -150,7 +150,7 @@ final class SeedFolder {
         try {
             return DescribedTable.in(entry);
         } catch (UnreadableFileException e) {
-            report.accept(String.valueOf(e.getMessage()));
+            report.accept(e.withoutFlags());
             return List.of();
         }
     }
@@ -210,7 +210,7 @@ final class SeedFolder {
         try {
             return new ItemFile(file, new ItemFile.Options(null, null, any)).tables();
         } catch (UnreadableFileException e) {
-            report.accept(String.valueOf(e.getMessage()));
+            report.accept(e.withoutFlags());
             return Set.of();
         }
     }

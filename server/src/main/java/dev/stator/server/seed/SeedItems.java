@@ -89,12 +89,7 @@ final class SeedItems {
         CsvOptions options = new CsvOptions(null, List.of(), types, key.names(), false);
         for (Source source : files) {
             Path file = source.path();
-            Consumer<String> notes =
-                    note -> {
-                        if (!source.isShared() || !note.contains("rows for several tables")) {
-                            report.accept(note);
-                        }
-                    };
+            SeedRemarks notes = new SeedRemarks(report, source.isShared());
             ItemFile items =
                     new ItemFile(
                             file,
@@ -129,7 +124,7 @@ final class SeedItems {
             batch.put(placement, new Write(record.place(), request));
             batchBytes += record.sizeBytes();
         } catch (BadRecordException e) {
-            throw new SeedException(e.place() + ": " + e.getMessage());
+            throw new SeedException(e.place() + ": " + e.reason().withoutFlags());
         } catch (ApiException e) {
             throw new SeedException(record.place() + ": " + e.error().message());
         }

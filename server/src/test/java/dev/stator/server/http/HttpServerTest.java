@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.operations.api.BatchGetItemResponse;
+import dev.stator.core.routing.Caller;
 import dev.stator.model.Item;
 import dev.stator.server.auth.CredentialStore;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.auth.TestSigner;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.frontend.Routers;
 import dev.stator.server.http.RawClient.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -54,8 +58,7 @@ class HttpServerTest {
         return client.send(body).read();
     }
 
-    @Test
-    void aStrictServerVerifiesTheBodyAsItWasSent() throws Exception {
+    private static HttpServer strict(ApiHandler handler) throws IOException {
         SigV4Verifier verifier =
                 SigV4Verifier.strict(
                         new SigV4Verifier.Keys(
@@ -70,7 +73,33 @@ class HttpServerTest {
         HttpServerConfig config =
                 new HttpServerConfig(
                         "127.0.0.1", 0, 1, "us-west-2", Servers.LIMITS, Servers.TIMEOUTS);
-        try (HttpServer server = HttpServer.start(config, verifier, Servers.ECHO);
+        return HttpServer.start(config, verifier, handler);
+    }
+
+    @Test
+    void theRouterIsToldTheKeyThatHasSigned() throws Exception {
+        List<Caller> callers = new CopyOnWriteArrayList<>();
+        ApiHandler noting =
+                call -> {
+                    callers.add(Routers.callerOf(call, ClientAccess.OPEN));
+                    Servers.ECHO.handle(call);
+                };
+        try (HttpServer server = strict(noting);
+                RawClient client = new RawClient(server)) {
+            byte[] body = "{}".getBytes(UTF_8);
+            send(
+                    client,
+                    body,
+                    TestSigner.authorization(
+                            "localhost", "DynamoDB_20120810.ListTables", body, SIGNING),
+                    "");
+        }
+        assertThat(callers).containsExactly(new Caller("123456789012", "AKID", "us-west-2"));
+    }
+
+    @Test
+    void aStrictServerVerifiesTheBodyAsItWasSent() throws Exception {
+        try (HttpServer server = strict(Servers.ECHO);
                 RawClient client = new RawClient(server)) {
             String target = "DynamoDB_20120810.ListTables";
             byte[] body = "{}".getBytes(UTF_8);

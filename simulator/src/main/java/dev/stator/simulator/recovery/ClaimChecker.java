@@ -3,6 +3,7 @@ package dev.stator.simulator.recovery;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.BrokenPromise.Rule;
@@ -119,7 +120,7 @@ final class ClaimChecker {
             }
             boolean mayBeRefused = promises.mayBeRefused(moment, api.nowMillis());
             boolean isReported = moment.isAmong(losses);
-            failure.filter(why -> !(mayBeRefused && why.contains("clock was wrong")))
+            failure.filter(why -> !(mayBeRefused && why.contains(ArchivedMoments.WRONG_CLOCK)))
                     .ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
         }
         for (Table table : promises.tables) {
@@ -132,7 +133,7 @@ final class ClaimChecker {
     private Optional<String> failureOf(Moment moment) {
         return restores.failureOf(moment)
                 .filter(why ->
-                        !(why.contains("clock was wrong")
+                        !(why.contains(ArchivedMoments.WRONG_CLOCK)
                                 && promises.followsCorrection(moment)
                                 && !isInWindow(moment, api.archive())));
     }

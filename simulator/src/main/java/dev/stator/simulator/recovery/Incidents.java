@@ -5,6 +5,7 @@ import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
@@ -357,7 +358,7 @@ final class Incidents {
         site.promises.moments.removeIf(moment ->
                 moment.millis() >= fromMillis
                         && restores.failureOf(moment)
-                                .filter(why -> why.contains("clock was wrong"))
+                                .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
                                 .isPresent());
     }
 

@@ -7,6 +7,7 @@ import dev.stator.core.operations.items.GetItemRequest;
 import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
+import dev.stator.model.error.Messages;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
@@ -148,7 +149,7 @@ final class Connection {
                     end(Tally.End.UNKNOWN, new End.Unknown());
                 }
                 case ApiError.ServiceUnavailable(String message)
-                        when message.contains("s ahead of the clock")
+                        when message.contains(Messages.AHEAD_OF_THE_CLOCK)
                                 && workload.aWallClockWasAhead() -> {
                     happened(RareEvent.PARTITION_AHEAD);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());

@@ -7,6 +7,7 @@ import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.Messages;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemForm;
@@ -138,7 +139,7 @@ public final class ExpiringTable {
 
     private static boolean saysAlreadySo(Connection.End end) {
         return end instanceof Connection.End.Refused(ApiError error)
-                && error.toString().contains("TimeToLive is already");
+                && error.message().startsWith(Messages.TIME_TO_LIVE_ALREADY);
     }
 
     /** A request that came late may disable it once more, so it is asked for again and again. */

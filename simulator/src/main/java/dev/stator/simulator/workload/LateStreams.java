@@ -3,6 +3,7 @@ package dev.stator.simulator.workload;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -61,7 +62,7 @@ final class LateStreams {
         if (error.equals(FeatureLevel.NO_STREAMS_YET)) {
             simulation.happened(RareEvent.FEATURE_REFUSED);
         } else if (!(error instanceof ApiError.ResourceInUse)
-                && !error.message().contains("already has an enabled stream")) {
+                && !error.message().startsWith(Messages.STREAM_ALREADY_ENABLED)) {
             workload.checkers().unexpectedAnswer("enable stream", error.toString());
         }
     }

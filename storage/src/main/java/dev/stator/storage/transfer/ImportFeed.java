@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,10 +52,6 @@ final class ImportFeed implements Loader.Feed {
 
     /** To word an error may cost as much as to parse so many bytes. */
     private static final int ERROR_COST_BYTES = 32 << 10;
-
-    /** The readers advise flags of {@code stator import}, which a request lacks. */
-    private static final Pattern ADVICE =
-            Pattern.compile("(; --|, see --|: if that is right, give --|; in windows-1252).*");
 
     private final Transfer transfer;
     private final Bucket bucket;
@@ -302,7 +297,7 @@ final class ImportFeed implements Loader.Feed {
             sizeBytes += ItemSize.of(item);
             return row;
         } catch (BadRecordException e) {
-            noteError(records, String.valueOf(e.getMessage()), e.isMalformed());
+            noteError(records, e.reason().fact(), e.isMalformed());
             if (e.isMalformed()) {
                 endObject();
             }
@@ -320,13 +315,12 @@ final class ImportFeed implements Loader.Feed {
             }
             return;
         }
-        String plain = ADVICE.matcher(reason).replaceFirst("");
         String error =
                 "item %d of '%s': %s%s"
                         .formatted(
                                 record,
                                 Shown.text(position.key()),
-                                Shown.text(plain, REASON_CHARS_MAX),
+                                Shown.text(reason, REASON_CHARS_MAX),
                                 endsObject ? ". The rest of the object was not read" : "");
         firstError = errors == 1 ? error : firstError;
         LOG.warn("job {} has not imported {}", transfer.id(), error);

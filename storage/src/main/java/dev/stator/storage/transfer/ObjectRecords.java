@@ -88,8 +88,8 @@ final class ObjectRecords implements AutoCloseable {
     }
 
     private String reasonOf(IOException failure) {
-        return failure instanceof UnreadableFileException
-                ? String.valueOf(failure.getMessage()).substring(": ".length())
+        return failure instanceof UnreadableFileException unreadable
+                ? unreadable.reason().fact()
                 : "it is not whole and sound "
                         + spec.compression()
                         + " ("

@@ -66,8 +66,8 @@ public sealed class FailedCallException extends IOException {
     }
 
     /**
-     * The one place that reads a message: servers up to feature level 9 send no reason, and their
-     * texts cannot change any more.
+     * Later servers always send a reason. Those up to feature level 9 send none, and their texts
+     * cannot change any more.
      */
     private static String reasonOfReleasedServer(String message) {
         if (message.startsWith("The control plane has no leader")) {

@@ -1,5 +1,7 @@
 package dev.stator.tools.gameday;
 
+import dev.stator.model.admin.NodeCall.ListedEvent;
+
 /**
  * One line of a scenario's timeline.
  *
@@ -26,6 +28,6 @@ record Entry(long millis, Source source, String kind, String node, String text) 
     /** Returns whether the health check or an event says that this node is away. */
     boolean saysAway(String name) {
         return (isProblem("AWAY") && node.equals(name))
-                || (source == Source.EVENT && text.contains("node '" + name + "' is away"));
+                || (source == Source.EVENT && text.contains(ListedEvent.ofNodeAway(name)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.tools.transfer;
 
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CellType;
@@ -114,12 +115,16 @@ public final class Import {
         }
     }
 
+    private Notes notes() {
+        return progress::note;
+    }
+
     private List<Path> files() throws IOException, TransferException {
         List<Path> files = new ArrayList<>();
         for (Path path : plan.files()) {
             files.addAll(
                     Files.isDirectory(path)
-                            ? ItemFolder.dataFiles(path, tableName(), progress::note)
+                            ? ItemFolder.dataFiles(path, tableName(), notes())
                             : List.of(path));
         }
         Path badRows = plan.course().badRows();
@@ -166,7 +171,7 @@ public final class Import {
                 for (Path file : files) {
                     try (RecordReader reader =
                             new ItemFile(file, options(target.table()))
-                                    .open(progress::note, read -> bytesRead = read)) {
+                                    .open(notes(), read -> bytesRead = read)) {
                         while (skip > 0 && reader.next() != null) {
                             skip--;
                         }

@@ -33,6 +33,16 @@ class FailedCallExceptionTest {
     }
 
     @Test
+    void theMessageOfAServerThatSendsAReasonIsNotRead() {
+        assertThat(
+                        of(
+                                400,
+                                "ValidationException",
+                                "{'Reason':'OTHER','message':'no node not available before'}"))
+                .isExactlyInstanceOf(RefusedCallException.class);
+    }
+
+    @Test
     void aReleasedServerIsUnderstoodWithoutAReason() {
         assertThat(
                         of(

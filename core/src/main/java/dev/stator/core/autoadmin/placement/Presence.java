@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin.placement;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
+import dev.stator.model.admin.NodeCall.ListedEvent;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ final class Presence implements Succession.Nodes {
         for (ClusterNode node : all()) {
             if (context.failures().isAway(node.node())) {
                 if (awaySinceNanos.putIfAbsent(node.node(), context.nowNanos()) == null) {
-                    context.journal().note("node '%s' is away".formatted(node.name()));
+                    context.journal().note(ListedEvent.ofNodeAway(node.name()));
                 }
             } else if (awaySinceNanos.remove(node.node()) != null) {
                 context.journal().note("node '%s' is back".formatted(node.name()));

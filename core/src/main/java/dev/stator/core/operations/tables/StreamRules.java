@@ -1,6 +1,7 @@
 package dev.stator.core.operations.tables;
 
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
@@ -36,8 +37,7 @@ final class StreamRules {
         boolean isEnabled = present != null && present.enabled();
         if (viewType.isPresent()) {
             if (isEnabled) {
-                throw ApiException.validation(
-                        "Table already has an enabled stream: TableName: " + table.name());
+                throw ApiException.validation(Messages.STREAM_ALREADY_ENABLED + table.name());
             }
             return enabled(viewType.get(), present == null ? nowMillis : after(present, nowMillis));
         }

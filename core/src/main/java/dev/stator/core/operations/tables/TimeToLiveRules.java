@@ -2,6 +2,7 @@ package dev.stator.core.operations.tables;
 
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class TimeToLiveRules {
         }
         if (isEnabled == change.enabled()) {
             throw ApiException.validation(
-                    "TimeToLive is already " + (isEnabled ? "enabled" : "disabled"));
+                    Messages.TIME_TO_LIVE_ALREADY + (isEnabled ? "enabled" : "disabled"));
         }
         return new TableSettings.TimeToLive(change.enabled(), change.attributeName(), nowMillis);
     }

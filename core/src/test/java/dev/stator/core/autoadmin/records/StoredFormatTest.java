@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -76,9 +78,19 @@ class StoredFormatTest {
     }
 
     @Test
+    void aListOfJobsWithAttemptsHasAnExample() throws IOException {
+        if ("add".equals(System.getProperty("stator.golden"))
+                && !hasExample(JobList.class, "attempts={")) {
+            Job job = Job.started(7, new Job.Restoring("123456789012", "from", "to", 1_000), 2_000);
+            add(new JobList(1, List.of(job), new TreeMap<>(Map.of(7L, 2))));
+        }
+        assertThat(hasExample(JobList.class, "attempts={7=2}")).isTrue();
+    }
+
+    @Test
     void everyKindHasAnExample() throws IOException {
         for (Class<?> type : List.of(Backup.class, Transfer.class, Job.class)) {
-            for (String kind : Described.kinds(type)) {
+            for (String kind : kinds(type)) {
                 if ("add".equals(System.getProperty("stator.golden")) && !hasExample(type, kind)) {
                     addExample(type, kind);
                 }
@@ -87,6 +99,15 @@ class StoredFormatTest {
                         .isTrue();
             }
         }
+    }
+
+    /** Returns the records and constants of a type, and the parts that only some items have. */
+    private static List<String> kinds(Class<?> type) {
+        List<String> kinds = new ArrayList<>(Described.kinds(type));
+        if (type == Transfer.class) {
+            kinds.add("tableKeyId=['a");
+        }
+        return kinds;
     }
 
     private static boolean hasExample(Class<?> type, String kind) throws IOException {
@@ -103,6 +124,10 @@ class StoredFormatTest {
                         .filter(each -> Described.text(each).contains(kind))
                         .findFirst()
                         .orElseThrow();
+        add(value);
+    }
+
+    private static void add(Object value) throws IOException {
         Files.write(
                 FILE,
                 List.of(Described.text(value), encode(value, 1, FeatureLevel.HIGHEST)),
@@ -120,12 +145,10 @@ class StoredFormatTest {
         return switch (SystemItems.string(item, SystemItems.PARTITION_KEY)) {
             case "backup" -> BackupRecords.decode(item);
             case "transfer" -> TransferRecords.FORMAT.decode(item);
-            default ->
-                    JobList.format(() -> FeatureLevel.HIGHEST)
-                            .decode()
-                            .apply(item)
-                            .jobs()
-                            .getFirst();
+            default -> {
+                JobList list = JobList.format(() -> FeatureLevel.HIGHEST).decode().apply(item);
+                yield list.attempts().isEmpty() ? list.jobs().getFirst() : list;
+            }
         };
     }
 
@@ -136,6 +159,7 @@ class StoredFormatTest {
                             BackupRecords.FORMAT.encode(backup, version, level, "write");
                     case Transfer transfer ->
                             TransferRecords.FORMAT.encode(transfer, version, level, "write");
+                    case JobList list -> JobList.format(() -> level).encode().apply(list, "write");
                     default ->
                             JobList.format(() -> level)
                                     .encode()

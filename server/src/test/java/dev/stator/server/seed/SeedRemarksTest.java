@@ -5,22 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.ItemFile;
 import dev.stator.interchange.json.PlainTypes;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The messages come from the real readers, so a change of their wording shows here. */
-class AdviceTest {
+class SeedRemarksTest {
     @TempDir private Path directory;
 
     @ParameterizedTest
@@ -44,15 +46,40 @@ class AdviceTest {
         ItemFile items =
                 new ItemFile(
                         file, new ItemFile.Options(null, null, csv, PlainTypes.NONE, "people"));
+        List<String> byImport = new ArrayList<>();
+        List<String> bySeed = new ArrayList<>();
+
+        read(items, byImport::add);
+        read(items, new SeedRemarks(bySeed::add, false));
+
+        assertThat(byImport).anyMatch(line -> line.contains(" --"));
+        assertThat(bySeed).hasSameSizeAs(byImport).noneMatch(line -> line.contains(" --"));
+    }
+
+    @Test
+    void aCellThatLooksLikeAFlagStaysAsItIs() throws Exception {
+        Path file = Files.writeString(directory.resolve("people"), "id,a,b\nx,1,2\n--types y\n");
+        CsvOptions csv = new CsvOptions(null, List.of(), Map.of(), List.of("id"), false);
         List<String> said = new ArrayList<>();
-        try (RecordReader reader = items.open(said::add, _ -> {})) {
+
+        read(
+                new ItemFile(file, new ItemFile.Options(null, null, csv)),
+                new SeedRemarks(said::add, false));
+
+        assertThat(said)
+                .anyMatch(line ->
+                        line.contains("\"--types y\" fills the first columns; correct the file"));
+    }
+
+    private static void read(ItemFile items, Notes notes) throws IOException {
+        try (RecordReader reader = items.open(notes, _ -> {})) {
             for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
                 assertThat(next.change()).isNotNull();
             }
-        } catch (BadRecordException | UnreadableFileException e) {
-            said.add(String.valueOf(e.getMessage()));
+        } catch (BadRecordException e) {
+            notes.remark(e.reason());
+        } catch (UnreadableFileException e) {
+            notes.remark(e.reason());
         }
-        assertThat(said).anyMatch(line -> line.contains(" --"));
-        assertThat(said).map(Advice::forSeed).noneMatch(line -> line.contains(" --"));
     }
 }
