@@ -4,7 +4,7 @@ rule_files: [rules.yaml]
 tests:
   - interval: 1m
     input_series:
-      - {series: 'stator_alarm{job="stator", instance="bad", alarm="DiskLow", severity="warning", subject="beta", page="docs/operate/alarms.md#disklow"}', values: 1x90}
+      - {series: 'stator_alarm{job="stator", instance="bad", alarm="DiskLow", severity="warning", subject="beta", page="docs/reference/alarms.md#disklow"}', values: 1x90}
       - {series: 'up{job="stator", instance="bad"}', values: 0x90}
       - {series: 'up{job="stator", instance="good"}', values: 1x90}
       - {series: 'stator_overload_refusals_total{job="stator", instance="bad", cause="node"}', values: 0+5x90}
@@ -57,8 +57,8 @@ tests:
       - eval_time: 88m
         alertname: StatorAlarm
         exp_alerts:
-          - exp_labels: {job: stator, instance: bad, alarm: DiskLow, severity: warning, subject: beta, page: 'docs/operate/alarms.md#disklow'}
-            exp_annotations: {summary: DiskLow beta, page: 'docs/operate/alarms.md#disklow'}
+          - exp_labels: {job: stator, instance: bad, alarm: DiskLow, severity: warning, subject: beta, page: 'docs/reference/alarms.md#disklow'}
+            exp_annotations: {summary: DiskLow beta, page: 'docs/reference/alarms.md#disklow'}
     promql_expr_test:
       - eval_time: 88m
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})

@@ -1,11 +1,12 @@
 # Alerting rules for Prometheus. They expect the job "stator", which scrapes every node of one cluster.
-# docs/operate/monitoring.md describes them; "promtool test rules rules-test.yaml" tests them.
+# "promtool test rules rules-test.yaml" tests them. Their entries in docs/reference/alarms.md are generated from the annotations.
+# A rule without an action reports the same fault as the alarm that its page names.
 groups:
   # Forwards the alarms that the nodes raise. Delete this group if the nodes have alarmWebhooks.
   - name: stator-alarms
     rules:
       - alert: StatorAlarm
-        # A node that is not heard is one alert, and none where StatorDown tells of it.
+        # An unreachable node is one alert, and none if StatorDown reports it.
         expr: |
           stator_alarm{alarm!="NodeUnheard"} == 1
           or (
@@ -26,34 +27,36 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot reach the node.
-          page: docs/operate/failures.md#a-node-is-down
+          page: docs/reference/alarms.md#nodeunheard
       - alert: StatorDown
         expr: avg by (job) (up{job="stator"}) <= 0.5
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Prometheus cannot reach a majority of the nodes.
-          page: docs/operate/health.md#without-a-quorum
+          summary: Prometheus cannot reach half of the nodes or more.
+          page: docs/reference/alarms.md#noquorum
       - alert: StatorOverloaded
         expr: rate(stator_overload_refusals_total[2m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The node refuses requests under overload.
-          page: docs/operate/overload.md
+          summary: The node rejects requests because it is overloaded.
+          action: The label cause of stator_overload_refusals_total says why. For router or node, send less or add nodes, and look for a hot partition or a slow disk. For memory, raise STATOR_MEMORY. For pause, look for swapping or a suspended machine.
+          page: docs/reference/alarms.md#statoroverloaded
       - alert: StatorArchiveGap
         expr: delta(stator_archive_gaps[15m]) > 0 or increase(stator_archive_spool_lost_bytes_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: The archive has a new gap, or a spool has lost changes.
-          page: docs/operate/archive.md#gaps-and-findings
-      # Unlike the nodes' alarm, this goes on while all nodes restart.
+          summary: A recovery window has a new gap, or a node has dropped changes before their upload.
+          action: Read 'stator admin archive'. If the archive was unreachable for long, raise archiveSpool.
+          page: docs/reference/alarms.md#statorarchivegap
+      # Unlike the nodes' alarm, this continues while all nodes restart.
       - alert: StatorBackupsLost
         expr: last_over_time(stator_archive_lost_backups[1h]) > 0 or last_over_time(stator_archive_lost_windows[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: Backups or restorable moments are lost.
-          page: docs/operate/lost-backups.md
+          summary: A node has reported lost backups or restore points within the last hour.
+          page: docs/reference/alarms.md#backupslost
       - alert: StatorReplicaLags
         expr: |
           stator_replica_lag_entries > 1000
@@ -61,120 +64,138 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A member lacks more than 1,000 log entries.
-          page: docs/operate/health.md#problems
+          summary: A reachable node lacks more than 1,000 log entries.
+          action: Check the disk and the network of the node in the label member.
+          page: docs/reference/alarms.md#statorreplicalags
       - alert: StatorLogGrows
         expr: delta(stator_log_entries_kept[20m]) > 1000
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: The replication logs keep growing.
-          page: docs/operate/health.md#problems
+          action: Look for a lagging replica with 'stator admin groups', and for a lagging index in stator_index_lag_bytes.
+          page: docs/reference/alarms.md#statorloggrows
       - alert: StatorGroupsUnsteady
         expr: rate(stator_group_changes_total{change=~"leader|log_replica_added"}[5m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Leaders or stand-ins keep changing.
-          page: docs/operate/admin.md
+          summary: Partitions keep changing their leaders or log replicas.
+          action: Find the node and the reason in 'stator admin events'.
+          page: docs/reference/alarms.md#statorgroupsunsteady
       - alert: StatorStreamsCut
         expr: increase(stator_change_log_files_over_budget[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: Changes for streams were deleted before their time.
-          page: docs/operate/hardware.md#disk-space
+          summary: Stream records were deleted early, for lack of space.
+          action: Add disk space, and restart the node. Check whether readers of the streams have missed records.
+          page: docs/reference/alarms.md#statorstreamscut
       - alert: StatorNodeBusy
         expr: stator_node_load > 0.7
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The node has worked for more than 70 % of the time.
-          page: docs/operate/hardware.md#node-shards
+          summary: The node is busy for more than 70 % of the time.
+          action: Add nodes. If its processors are idle, raise stator.shards.
+          page: docs/reference/alarms.md#statornodebusy
       - alert: StatorHotPartition
         expr: stator_hot_replicas{verdict=~"hot_key|sequential"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: A partition is hot, and a split would not help.
-          page: docs/operate/hot-partitions.md
+          action: Find the table and the key with 'stator admin hot', and spread the requests over more partition keys.
+          page: docs/reference/alarms.md#statorhotpartition
       - alert: StatorIndexLags
         expr: stator_index_lag_seconds > 10 or stator_index_lag_bytes > 16 * 1024 * 1024
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A global index is behind its table.
-          page: docs/operate/metrics.md#requests-and-tables
+          summary: A global index is more than 10 s or 16 MiB behind its table.
+          action: Write to the table more slowly, or add nodes.
+          page: docs/reference/alarms.md#statorindexlags
       - alert: StatorIndexRepair
         expr: stator_index_repairs > 0
         labels: {severity: warning}
         annotations:
           summary: A global index is being repaired, and may have stale entries.
-          page: docs/operate/metrics.md#requests-and-tables
+          action: Wait until the node logs that it has repaired the index.
+          page: docs/reference/alarms.md#statorindexrepair
       - alert: StatorExpiryLags
         expr: stator_expired_items_age_seconds > 3600
         labels: {severity: warning}
         annotations:
-          summary: Expired items have waited for more than an hour.
-          page: docs/operate/metrics.md#requests-and-tables
+          summary: Expired items have waited for more than an hour for their deletion.
+          action: Lower the load or add nodes. Requests of clients take priority over these deletions.
+          page: docs/reference/alarms.md#statorexpirylags
       - alert: StatorStoreReadsMuch
         expr: rate(stator_store_get_read_bytes_total[5m]) / (rate(stator_store_gets_total[5m]) > 10) > 16000
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: A get reads more than 16 KB from files.
-          page: docs/operate/memory.md#data-that-is-larger-than-the-memory
+          summary: Reading one item takes more than 16 KB from disk.
+          action: Raise STATOR_MEMORY, or add nodes.
+          page: docs/reference/alarms.md#statorstorereadsmuch
       - alert: StatorStoreStalls
         expr: rate(stator_store_stall_seconds_total[2m]) > 0 or stator_store_level0_files > 20
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Writes of the store wait for compactions.
-          page: docs/operate/hardware.md
+          summary: Writes wait for compactions.
+          action: Use a faster disk, or add nodes.
+          page: docs/reference/alarms.md#statorstorestalls
       - alert: StatorHeapFull
         expr: jvm_memory_used_bytes{job="stator", area="heap"} / jvm_memory_max_bytes{job="stator", area="heap"} > 0.9
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: More than 90 % of the heap is in use.
-          page: docs/operate/memory.md
+          action: Raise STATOR_MEMORY.
+          page: docs/reference/alarms.md#statorheapfull
       - alert: StatorManyConnections
         expr: stator_connections > 8000
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The router has more than 8,000 connections.
-          page: docs/operate/roles.md
+          action: Add nodes with the role router, or let clients keep fewer connections.
+          page: docs/reference/alarms.md#statormanyconnections
       - alert: StatorLevelsDiffer
         expr: max by (job) (stator_feature_level) != min by (job) (stator_feature_level)
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The nodes have different feature levels.
-          page: docs/operate/upgrade.md
+          action: Finish the upgrade.
+          page: docs/reference/alarms.md#statorlevelsdiffer
       - alert: StatorTimestampsAhead
         expr: stator_partition_timestamps_ahead_seconds > 0
         labels: {severity: warning}
         annotations:
-          summary: The timestamps of a partition are ahead of its leader.
-          page: docs/operate/clocks.md#a-clock-was-ahead
+          summary: The timestamps of a partition are ahead of its leader's clock, so write transactions on some items are rejected.
+          action: Correct the clocks of all nodes, and wait until the time has reached those timestamps. If that takes too long, back up the table and restore it as a new one.
+          page: docs/reference/alarms.md#statortimestampsahead
       - alert: StatorClockOff
         expr: abs(stator_wall_clock_offset_seconds) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The clock of the node differs from the others by more than 0.1 s.
-          page: docs/operate/clocks.md
+          summary: The node's clock differs from the others by more than 0.1 s.
+          action: Correct the clock, and check its time synchronisation.
+          page: docs/reference/alarms.md#statorclockoff
       - alert: StatorPlainConnections
         expr: stator_rpc_connections{tls="false"} > 0 and on (job, instance) stator_rpc_certificate_days_left
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: A node with a certificate has connections without TLS.
-          page: docs/operate/tls.md#turn-tls-on-in-a-running-cluster
+          action: Finish turning on TLS between the nodes, with rpcTls on every node.
+          page: docs/reference/alarms.md#statorplainconnections
       - alert: StatorPeersRefused
         expr: rate(stator_rpc_refused_total[2m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The node refuses connections that do not prove their name.
-          page: docs/operate/troubleshooting.md
+          summary: The node rejects connections from peers that do not prove their name.
+          action: The node's log names the peers. Check the certificates of both ends.
+          page: docs/reference/alarms.md#statorpeersrefused

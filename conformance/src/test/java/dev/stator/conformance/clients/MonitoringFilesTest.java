@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.alarms.AlarmKind;
 import dev.stator.interchange.json.Json;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -38,7 +36,7 @@ import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
-/** The rules for Prometheus, the dashboard for Grafana, and the pages that alarms name. */
+/** The rules for Prometheus, and the dashboard for Grafana. */
 class MonitoringFilesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path FILES = ROOT.resolve("packaging/monitoring");
@@ -184,35 +182,5 @@ class MonitoringFilesTest {
                 .filter(label -> !LABELS_OF_PROMETHEUS.contains(label))
                 .forEach(label ->
                         assertThat(series).as(query).containsPattern("[{,]" + label + "[=,}]"));
-    }
-
-    @Test
-    void everyAlarmAndRuleHasItsPlaceInTheManual() throws IOException {
-        String alarms = Files.readString(ROOT.resolve("docs/operate/alarms.md"));
-        String withoutLinks = alarms.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
-        assertThat(found("## (\\w+\n\n(Critical|Warning)\\. .*?\\.)\\s", withoutLinks))
-                .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(AlarmKind.values())
-                                .map(kind ->
-                                        "%s\n\n%s. %s"
-                                                .formatted(
-                                                        kind.title(),
-                                                        kind.severity().word(),
-                                                        kind.meaning()))
-                                .toList());
-        assertThat(
-                        found(
-                                "(?m)^\\| `(Stator\\w+)`",
-                                Files.readString(ROOT.resolve("docs/operate/monitoring.md"))))
-                .isEqualTo(found("- alert: (\\w+)", rules()));
-        for (String link : found("page: (docs/\\S+)", rules())) {
-            String[] parts = link.split("#", 2);
-            List<String> anchors =
-                    found("(?m)^#+ (.*)", Files.readString(ROOT.resolve(parts[0]))).stream()
-                            .map(heading -> heading.toLowerCase(Locale.ROOT).replace(' ', '-'))
-                            .toList();
-            assertThat(parts.length == 1 || anchors.contains(parts[1])).as(link).isTrue();
-        }
     }
 }

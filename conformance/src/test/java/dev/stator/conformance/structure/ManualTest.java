@@ -3,8 +3,6 @@ package dev.stator.conformance.structure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaMethod;
-import dev.stator.server.config.JavaProperty;
-import dev.stator.server.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,46 +65,6 @@ class ManualTest {
         assertThat(files(".md", "docs/use", "docs/operate", "docs/internals"))
                 .map(page -> DOCS.relativize(page).toString())
                 .isSubsetOf(found(LINK, prose(DOCS.resolve("README.md"))));
-    }
-
-    @Test
-    void thePageOfPropertiesHasExactlyThoseThatAreDeclared() throws IOException {
-        List<String> parts =
-                List.of(prose(DOCS.resolve("operate/properties.md")).split("## For tests only", 2));
-        for (boolean isForTests : List.of(false, true)) {
-            assertThat(found(Pattern.compile("`-D([\\w.]+)`"), parts.get(isForTests ? 1 : 0)))
-                    .containsExactlyInAnyOrderElementsOf(
-                            Stream.of(JavaProperty.values())
-                                    .filter(property -> property.isForTests() == isForTests)
-                                    .map(JavaProperty::key)
-                                    .toList());
-        }
-        assertThat(found(Pattern.compile("\"(stator\\.[\\w.]+)\""), mainSources()))
-                .as("the properties that the code names")
-                .isSubsetOf(Stream.of(JavaProperty.values()).map(JavaProperty::key).toList());
-    }
-
-    @Test
-    void thePagesOfMetricsHaveExactlyThoseThatAreDeclared() throws IOException {
-        String pages =
-                prose(DOCS.resolve("operate/metrics.md"))
-                        + prose(DOCS.resolve("operate/overload.md"));
-        String firstCells = String.join("\n", found(FIRST_CELL, pages));
-        assertThat(found(Pattern.compile("`((?:stator|jvm|process)_[^`]+)`"), firstCells))
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(Metric.values()).map(ManualTest::asInThePages).toList());
-        assertThat(found(Pattern.compile("`(stator_\\w+)[`{]"), pages))
-                .isSubsetOf(Stream.of(Metric.values()).map(Metric::exposedName).toList());
-    }
-
-    /** The pages name the labels that all metrics of tables have only once. */
-    private static String asInThePages(Metric metric) {
-        List<String> labels = new ArrayList<>(metric.labels());
-        if (metric.exposedName().startsWith("stator_table_")) {
-            labels.removeAll(List.of("account", "table"));
-        }
-        return metric.exposedName()
-                + (labels.isEmpty() ? "" : "{" + String.join(",", labels) + "}");
     }
 
     @Test

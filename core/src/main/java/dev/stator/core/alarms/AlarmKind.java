@@ -1,126 +1,234 @@
 package dev.stator.core.alarms;
 
 import dev.stator.generator.Tag;
+import java.util.List;
 import java.util.Locale;
 
-/** The kinds of alarm. Each is declared here, and has a section under its title in the manual. */
+/** The kinds of alarm. Each is declared here; its entry in the manual is generated from that. */
 public enum AlarmKind {
     AVAILABILITY_BURNS_FAST(
             "AvailabilityBurnsFast",
             Severity.CRITICAL,
             0,
-            "Requests of the service, or of one table, burn fast."),
+            new Help(
+                    "Requests to the cluster or to one table fail at a fast burn rate.",
+                    "Find the time and the tables with `stator admin availability`. Then run `stator admin health`, and look for [overload](../operate/slow.md).")),
     AVAILABILITY_BURNS_SLOWLY(
             "AvailabilityBurnsSlowly",
             Severity.WARNING,
             0,
-            "Requests of the service, or of one table, burn slowly."),
+            new Help(
+                    "Requests to the cluster or to one table fail at a slow burn rate.",
+                    "Look for nodes that restart or freeze in `stator admin availability --since 6h`.")),
     CANARY_BURNS_FAST(
             "CanaryBurnsFast",
             Severity.CRITICAL,
             0,
-            "The calls of a canary to one endpoint burn fast."),
+            new Help(
+                    "A canary's calls to one endpoint fail at a fast burn rate.",
+                    "If `stator admin availability` shows no failures on the server, check the network between the canary and that endpoint.")),
     CANARY_BURNS_SLOWLY(
             "CanaryBurnsSlowly",
             Severity.WARNING,
             0,
-            "The calls of a canary to one endpoint burn slowly."),
+            new Help(
+                    "A canary's calls to one endpoint fail at a slow burn rate.",
+                    "`stator admin availability --measure canary` shows when they failed. Check the network and that node's log for those times.")),
     CANARY_FAILS(
             "CanaryFails",
             Severity.WARNING,
             0,
-            "A zone's canary has failed three probes in a row through a node."),
+            new Help(
+                    "A zone's canary has failed three probes in a row through one node.",
+                    "The alarm names the last error. If the canary has never passed there, open the node's `http` port to the other nodes.")),
     NODE_WITHDRAWN(
             "NodeWithdrawn",
             Severity.WARNING,
             0,
-            "The node fails its canaries, and has withdrawn."),
+            new Help(
+                    "The canaries fail through this node, so it reports that it is not ready, and gives up leading partitions.",
+                    "Check the node's host and its log, or restart it.")),
     APPLICATION_BURNS(
             "ApplicationBurns",
             Severity.WARNING,
             0,
-            "The requests that an application reports burn fast or slowly."),
+            new Help(
+                    "An application reports that its requests fail, at a fast or slow burn rate.",
+                    "Compare `stator admin availability --measure application` with the server's own figures. If only the application sees failures, check its network and timeouts.")),
     ACCOUNT_BURNS(
             "AccountBurns",
             Severity.WARNING,
             0,
-            "An account is refused for overload, fails while its requests queue up, or hangs up within 0.5 s."),
+            new Help(
+                    "One account's requests fail because of its own load: they are rejected under overload, fail while they queue up, or its clients hang up within 0.5 s.",
+                    "Let that account send less, or [add capacity](../operate/slow.md). If all accounts are affected, treat it as [AvailabilityBurnsFast](#availabilityburnsfast).")),
     NO_QUORUM(
             "NoQuorum",
             Severity.CRITICAL,
             0,
-            "The node gets no answer from the control plane, or hears too few members of its partitions."),
+            new Help(
+                    "The node gets no answer from the control plane, or cannot reach a majority of the replicas of its partitions. This alarm replaces NoLeader and CanaryFails.",
+                    "Start the nodes that the alarm names as unreachable, or repair the network. If all are reachable, they are too slow: check their processors, memory and disks. If their disks are lost, [recover the cluster](../protect/lost-cluster.md).",
+                    List.of(
+                            "no quorum:",
+                            "gets no answer from the control plane",
+                            "hears too few members of"))),
     NO_LEADER(
             "NoLeader",
             Severity.CRITICAL,
             60,
-            "Partitions of the node have had no leader for a minute."),
+            new Help(
+                    "Partitions on the node have no leader, and accept no writes.",
+                    "Run `stator admin health`, and follow the entries of the problems that it lists.")),
     NODE_UNHEARD(
-            "NodeUnheard", Severity.WARNING, 30, "The node has not heard another one for 30 s."),
+            "NodeUnheard",
+            Severity.WARNING,
+            30,
+            new Help(
+                    "Another node is down or unreachable. This alarm replaces ReplicasMissing and the canaries' alarms for that node.",
+                    "[Start or replace the node](../operate/failures.md#a-node-is-down), and stop no other node meanwhile.",
+                    List.of(
+                            "node … stops:",
+                            "the write-ahead log could not be written or synced"))),
     NODE_WAS_SILENT(
             "NodeWasSilent",
             Severity.WARNING,
             0,
-            "The node has come back within the last 5 minutes from a death, or from a freeze of 5 s or more."),
+            new Help(
+                    "Within the last 5 minutes, the node has returned from a crash, or from a freeze of 5 s or more. `stator start` does not raise this alarm.",
+                    "Read the logs of the node and of its machine. Look for a kill for lack of memory, swapping, or a paused virtual machine.")),
     REPLICAS_MISSING(
             "ReplicasMissing",
             Severity.WARNING,
             60,
-            "Partitions have lacked a whole replica for a minute."),
+            new Help(
+                    "Partitions have fewer than three complete replicas.",
+                    "Stop no node. Run `stator admin health`, and follow the entries of the problems that it lists. While replicas are being copied, `stator_snapshot_received_bytes_total` rises.",
+                    List.of("takes no part"))),
     REPLICAS_DAMAGED(
-            "ReplicasDamaged", Severity.CRITICAL, 0, "Replicas have damage, or cannot go on."),
+            "ReplicasDamaged",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "Replicas on the node are damaged, or have stopped after an error.",
+                    "The node [repairs damaged data](../operate/failures.md#data-on-a-node-is-damaged) from the other replicas. Stop no node meanwhile, read its log, and check its disk. If `stator_replicas_stopped` stays above 0, keep the log and [replace the node](../operate/nodes.md).",
+                    List.of(
+                            "has a damaged file",
+                            "refuses damaged keys",
+                            "is not salvaged yet",
+                            "is damaged and begins anew",
+                            "cannot go on as it is",
+                            "could not be applied"))),
     SCRUB_FINDING(
             "ScrubFinding",
             Severity.CRITICAL,
             0,
-            "The scrub has an open finding, or a file has failed its checksum."),
+            new Help(
+                    "The scrub has found a difference between copies that it did not repair, or a file has failed its checksum.",
+"""
+Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin scrub --now` to close it.
+
+| kind | meaning | what to do |
+|---|---|---|
+| `unhealed` | A replica differs from two other copies, and could not be repaired. | Read that node's log. Free space in its directory `evidence`. |
+| `undecided` | The copies of an item differ, and no value has a majority. | Start a node that is down, or write the item again. |
+| `contradicted` | One replica and the archive differ from the other two replicas. | Restore the table under another name, compare, and write the right item again. |
+| `unconfirmed` | A replica differs from two others, and the archive could not be read. | Make the archive reachable. |
+| `archive` | The archive differs from all replicas. Stator takes a new full copy of the partition. | Treat restores to earlier times as doubtful. |
+| `state` | The replicas' metadata differs; their items do not. | [Replace that node's disk](../operate/failures.md#replace-a-lost-disk). |
+| `index` | A global index differs from its table. | Delete the index, and create it again. |\
+""")),
     SCRUB_HEALED(
             "ScrubHealed",
             Severity.WARNING,
             0,
-            "A replica was unreadable or wrong within the last seven days, and was healed."),
+            new Help(
+                    "Within the last seven days, the scrub has repaired a replica that was `unreadable`, or `wrong` compared with two other copies.",
+                    "Check that node's disk and memory. The replaced items are saved in `evidence/` in its data directory. Read them: two replicas with the same error can outvote a correct one. In that case, write the saved item again.")),
     SCRUB_OVERDUE(
-            "ScrubOverdue", Severity.WARNING, 0, "Partitions were not verified for two periods."),
+            "ScrubOverdue",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "The scrub has not verified some partitions for twice the `scrubPeriod`.",
+                    "Run `stator admin scrub --now`. If passes take too long, raise `scrubRate`.")),
     ARCHIVE_BEHIND(
             "ArchiveBehind",
             Severity.WARNING,
             0,
-            "The latest restorable time, or a node's oldest waiting change, is more than 5 minutes old."),
+            new Help(
+                    "The latest restorable time, or a change that waits for its upload, is more than 5 minutes old.",
+                    "Check the [archive's object store](../protect/archive.md): its address, credentials and free space.")),
     ARCHIVE_FAILS(
             "ArchiveFails",
             Severity.WARNING,
             60,
-            "The node's uploads or its archivist have failed for a minute."),
-    ARCHIVE_FINDING("ArchiveFinding", Severity.CRITICAL, 0, "The archive has an open finding."),
+            new Help(
+                    "The node cannot upload changes to the archive, or cannot maintain it.",
+                    "`stator admin health` and the node's log name the error. Check the [archive's object store](../protect/archive.md): its address, credentials and free space.",
+                    List.of("the archivist fails"))),
+    ARCHIVE_FINDING(
+            "ArchiveFinding",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "Stator has found an unresolved problem in the archive, such as a missing or altered object.",
+                    "`stator admin archive` names it. See [damaged backups](../protect/damaged-backup.md).")),
     BACKUPS_LOST(
             "BackupsLost",
             Severity.CRITICAL,
             0,
-            "Backups, or moments of a recovery window, cannot be restored."),
+            new Help(
+                    "Backups, or parts of a recovery window, cannot be restored. Every node raises this alarm.",
+                    "[Get them back, or accept the loss](../protect/damaged-backup.md) with `stator admin accept-loss`.")),
     DISK_LOW(
             "DiskLow",
             Severity.WARNING,
             60,
-            "Less than 20 % of the disk has been free for a minute."),
+            new Help(
+                    "Less than 20 % of the node's disk is free.",
+                    "Enlarge the disk, or [add nodes](../operate/nodes.md).")),
     DISK_FULL(
             "DiskFull",
             Severity.CRITICAL,
             0,
-            "The node refuses writes for lack of space, or less than 5 % of the disk is free."),
+            new Help(
+                    "The node rejects writes because its disk is full, or less than 5 % of the disk is free.",
+                    "[Free disk space](../operate/failures.md#a-disk-is-full) now.",
+                    List.of(
+                            "writes are refused until there is room",
+                            "waits for room on the disk",
+                            "is read-only until there is room",
+                            "cannot record the sender's new run"))),
     CERTIFICATE_EXPIRES(
-            "CertificateExpires", Severity.WARNING, 0, "A certificate expires within 30 days."),
+            "CertificateExpires",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "A certificate expires within 30 days.",
+                    "[Renew the certificate](../operate/security.md). The alarm says whether it is the one for clients or the one between nodes.")),
     CERTIFICATE_EXPIRES_SOON(
-            "CertificateExpiresSoon", Severity.CRITICAL, 0, "A certificate expires within 7 days."),
+            "CertificateExpiresSoon",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "A certificate expires within 7 days.",
+                    "[Renew the certificate](../operate/security.md). The alarm says whether it is the one for clients or the one between nodes.")),
     HISTORY_NOT_WRITTEN(
             "HistoryNotWritten",
             Severity.WARNING,
             0,
-            "The node cannot write its history, and keeps the newest part in memory."),
+            new Help(
+                    "The node cannot write its history of availability to disk, and keeps the newest part in memory.",
+                    "Remove the cause that the alarm names. If the directory could not be opened, restart the node.",
+                    List.of("the history of availability is only in memory"))),
     WEBHOOK_FAILS(
             "WebhookFails",
             Severity.WARNING,
             0,
-            "A webhook cannot be reached, or refuses the alarms.");
+            new Help(
+                    "A URL in `alarmWebhooks` is unreachable, or rejects the alarms.",
+                    "Check the URL and the receiver's log. The receiver must answer within 10 s, with at most 1 MiB. The node retries every 5 s."));
 
     public enum Severity {
         /** Clients fail, or data is at risk: somebody has to act now. */
@@ -134,16 +242,30 @@ public enum AlarmKind {
         }
     }
 
+    /**
+     * The entry in the manual, in Markdown. Links start at {@code docs/reference}.
+     *
+     * @param logMessages parts of what a node logs of the same fault, with an ellipsis for what
+     *     varies
+     */
+    public record Help(String meaning, String action, List<String> logMessages) {
+        Help(String meaning, String action) {
+            this(meaning, action, List.of());
+        }
+    }
+
     private final String title;
     private final Severity severity;
     private final int holdSeconds;
-    private final String meaning;
 
-    AlarmKind(String title, Severity severity, int holdSeconds, String meaning) {
+    @SuppressWarnings("ImmutableEnumChecker") // Its list is one of List.of.
+    private final Help help;
+
+    AlarmKind(String title, Severity severity, int holdSeconds, Help help) {
         this.title = title;
         this.severity = severity;
         this.holdSeconds = holdSeconds;
-        this.meaning = meaning;
+        this.help = help;
     }
 
     public String title() {
@@ -159,12 +281,12 @@ public enum AlarmKind {
         return holdSeconds;
     }
 
-    public String meaning() {
-        return meaning;
+    public Help help() {
+        return help;
     }
 
     /** Returns the place in the manual that says what to do about the alarm of a title. */
     public static String pageOf(String title) {
-        return "docs/operate/alarms.md#" + title.toLowerCase(Locale.ROOT);
+        return "docs/reference/alarms.md#" + title.toLowerCase(Locale.ROOT);
     }
 }

@@ -45,9 +45,17 @@ final class ArchiveChoice {
                     .type(Path.class)
                     .build();
     private final OptionSpec cluster =
-            text("--cluster", "ID", "The cluster, if the archive has several.").build();
+            text(
+                            "--cluster",
+                            "ID",
+                            "The ID of the cluster, if the archive holds several. The error lists them.")
+                    .build();
     private final OptionSpec epoch =
-            text("--epoch", "ID", "The cluster's history, if it has several.").build();
+            text(
+                            "--epoch",
+                            "ID",
+                            "The epoch to read, if two copies of the cluster wrote to the archive at the same time. The error lists them.")
+                    .build();
     private final OptionSpec backup =
             text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
                     .build();

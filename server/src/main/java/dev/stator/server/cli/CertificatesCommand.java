@@ -36,22 +36,18 @@ final class CertificatesCommand implements Callable<Integer> {
                     .type(Path.class)
                     .defaultValue("certificates")
                     .paramLabel("DIR")
-                    .description("Keep authority and certificates here. Default: ./certificates.")
+                    .description("The directory of the authority and the certificates.")
                     .build();
     private final OptionSpec days =
             OptionSpec.builder("--days")
                     .type(Integer.class)
                     .defaultValue(Integer.toString(DAYS_DEFAULT))
                     .paramLabel("N")
-                    .description(
-                            "Let the nodes' certificates end after so many days. Default: "
-                                    + DAYS_DEFAULT
-                                    + ".")
+                    .description("How many days the certificates of the nodes are valid.")
                     .build();
     private final OptionSpec renew =
             SharedOptions.flag(
-                    "--renew",
-                    "Replace certificates and keys that are there. The authority stays.");
+                    "--renew", "Replace existing certificates and keys. The authority is kept.");
     private final PositionalParamSpec names =
             PositionalParamSpec.builder()
                     .index("0..*")
@@ -60,7 +56,7 @@ final class CertificatesCommand implements Callable<Integer> {
                     .type(List.class)
                     .auxiliaryTypes(String.class)
                     .paramLabel("NAME")
-                    .description("Names of nodes, as in the cluster's configuration.")
+                    .description("The names of the nodes, as in the cluster's configuration.")
                     .build();
 
     CertificatesCommand(Console console) {
@@ -76,19 +72,13 @@ final class CertificatesCommand implements Callable<Integer> {
                         .addOption(renew)
                         .addPositional(names);
         spec.usageMessage()
-                .header("Makes certificates for TLS between the nodes of a cluster.", "")
                 .description(
-                        "Makes a key and a certificate for each node, signed by the authority in the directory, which"
-                                + " is made where there is none. Nothing is replaced without --renew.")
+                        "Each node gets a private key and a certificate, signed by the certificate authority in the directory. If the directory has no authority, one is created. Existing files are replaced only with --renew.")
                 .footer(
-                        "",
-                        "Each node needs authority.crt, NAME.crt and NAME.key. authority.key signs certificates for"
-                                + " more nodes: keep it in a safe place, and off the nodes.",
-                        "",
+                        "Each node needs authority.crt, NAME.crt and NAME.key. The file authority.key signs the certificates of further nodes: keep it in a safe place, and not on the nodes.",
                         "Examples:",
                         "  stator certificates alpha beta gamma",
-                        "  stator certificates --renew alpha",
-                        "");
+                        "  stator certificates --renew alpha");
         return spec;
     }
 

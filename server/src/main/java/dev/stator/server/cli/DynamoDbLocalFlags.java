@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Setting;
+import dev.stator.server.config.Variable;
 import java.io.File;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,8 +23,6 @@ final class DynamoDbLocalFlags {
      * The variable with the address for such a command, which has no flag for one. The container
      * image sets it, since DynamoDB Local listens on all addresses.
      */
-    private static final String HOST_VARIABLE = "STATOR_DYNAMODB_LOCAL_HOST";
-
     private static final int FILES_NAMED_MAX = 3;
 
     private final Deque<String> rest;
@@ -49,7 +48,7 @@ final class DynamoDbLocalFlags {
             flags.translated.add(flags.rest.remove());
         } else if (first.matches("-(jar|[DX].+|port(=.*)?)") || isOnlyLocals(first)) {
             flags.translated.addAll(List.of("start", Setting.AS_DYNAMODB_LOCAL.flag()));
-            String host = environment.getOrDefault(HOST_VARIABLE, "");
+            String host = environment.getOrDefault(Variable.STATOR_DYNAMODB_LOCAL_HOST.name(), "");
             if (!host.isEmpty()
                     && arguments.stream().noneMatch(word -> word.matches("--host(=.*)?"))) {
                 flags.translated.add("--host=" + host);

@@ -1,7 +1,5 @@
 package dev.stator.server.cli;
 
-import dev.stator.server.process.ClusterLauncher;
-
 /** Where the process begins. */
 public final class Main {
     private Main() {}
@@ -11,8 +9,6 @@ public final class Main {
     public static void main(String[] arguments) {
         // Java would not send the password of HTTPS_PROXY. It reads this at the first connection.
         System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-        StatorCommand command =
-                new StatorCommand(new ClusterLauncher(), new Console(System.out, System.err));
-        System.exit(command.execute(arguments));
+        System.exit(StatorCommand.ofProcess().execute(arguments));
     }
 }

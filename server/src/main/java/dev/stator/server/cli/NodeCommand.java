@@ -32,16 +32,12 @@ final class NodeCommand implements Callable<Integer> {
         CommandSpec spec = SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this));
         flags.addTo(spec.name("node"));
         spec.usageMessage()
-                .header("Runs one node of a cluster of processes.", "")
                 .description(
-                        "Runs one node of a cluster whose nodes are processes, on one machine or on several. All of"
-                                + " them read the same file. The first time, the cluster is formed when all nodes of the file"
-                                + " are up; from then on it serves while two of three zones are. A node is its data directory:"
-                                + " with an empty one it is a new node, which belongs to no cluster, unless --join or --disk-replaced is given.")
+                        "All nodes read the same configuration file. A new cluster forms once every node in the file is running. From then on it serves requests while two of its three zones are up.",
+                        "A node's identity is stored in its data directory. With an empty directory, a node enters an existing cluster only with --join or --disk-replaced.")
                 .footer(
-                        "",
-                        "The file lists the nodes, in exactly three zones:",
-                        "",
+                        SettingFlags.keysOf(Setting.Command.NODE),
+                        "The file of a new cluster lists its nodes, in three zones:",
                         "  nodes:",
                         "    - name: alpha",
                         "      zone: a",
@@ -50,25 +46,19 @@ final class NodeCommand implements Callable<Integer> {
                         "      dataDir: /var/lib/stator",
                         "    - {name: beta, zone: b, rpc: \"10.0.0.2:7400\", http: \"10.0.0.2:8000\", dataDir: /data}",
                         "    - {name: gamma, zone: c, rpc: \"10.0.0.3:7400\", http: \"10.0.0.3:8000\", dataDir: /data}",
-                        "  credentials:                       # without any, every access key is accepted",
+                        "  archive: s3://bucket/prefix        # needed for backups and point-in-time recovery",
+                        "  credentials:                       # without this key, every access key is accepted",
                         "    - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own}",
-                        "  tls: {certificate: cert.pem, key: key.pem}   # clients speak HTTPS",
-                        "  rpcTls: {certificates: DIR}        # TLS between nodes, see 'stator certificates'",
-                        "  metrics: 0.0.0.0:9464              # where Prometheus finds /metrics of each host",
-                        "  archive: s3://bucket/prefix        # for point-in-time restore; or a shared directory",
-                        "",
-                        "A node may have some roles only, by --role or the key roles of its entry:",
-                        "",
-                        "  router    takes requests of clients",
-                        "  memds     knows in memory which partition is where, and tells routers",
-                        "  storage   holds items, and the logs of their changes",
-                        "  log       holds logs only, for storage nodes that are away",
-                        "",
-                        "credentialsFile: PATH names a file with such a list, which is read again whenever it changes.",
-                        "",
+                        "  tls: {certificate: cert.pem, key: key.pem}   # HTTPS for clients",
+                        "  rpcTls: {certificates: DIR}        # TLS between nodes; see 'stator certificates'",
+                        "  metrics: 0.0.0.0:9464              # Prometheus scrapes /metrics here",
+                        "The roles of a node:",
+                        "  router    serves the requests of clients",
+                        "  memds     keeps the locations of partitions in memory, for the routers",
+                        "  storage   stores items and replication logs",
+                        "  log       stores replication logs only, in place of storage nodes that are down",
                         "Example, on the first host:",
-                        "  stator node --config cluster.yaml --name alpha",
-                        "");
+                        "  stator node --config cluster.yaml --name alpha");
         return spec;
     }
 

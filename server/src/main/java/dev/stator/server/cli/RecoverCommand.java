@@ -20,6 +20,7 @@ import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -44,27 +45,39 @@ final class RecoverCommand implements Callable<Integer> {
                     .arity("0..*")
                     .paramLabel("DIR")
                     .description(
-                            "The data directory of a stopped node or of 'stator start'. Give all that"
-                                    + " are left, damaged ones too.")
+                            "The data directory of a stopped node or of 'stator start'. Give all that remain, including damaged ones.")
                     .build();
 
     private final ArchiveChoice archive = new ArchiveChoice();
     private final OptionSpec moment =
-            option("--to", "TIME", "With --archive: this moment, in place of each table's latest.")
+            option(
+                            "--to",
+                            "TIME",
+                            "With --archive: recover the tables as of this time, such as 2026-12-24T18:30:00Z. Default: the latest restorable time of each table.")
                     .build();
     private final OptionSpec endpoint =
             option(
                             "--endpoint",
                             "URL",
-                            "Create the tables in this cluster, which must not have them.")
+                            "Create the tables in the cluster at this endpoint. They must not exist there yet.")
                     .build();
     private final OptionSpec output =
-            option("--output", "FOLDER", "Write each table to FOLDER/ACCOUNT/TABLE.")
+            option(
+                            "--output",
+                            "FOLDER",
+                            "Write each table to FOLDER/ACCOUNT/TABLE. With --endpoint, the files are kept after their import.")
                     .type(Path.class)
                     .build();
     private final OptionSpec accounts =
-            list("--account", "ID", "Only the tables of these accounts.");
-    private final OptionSpec tables = list("--table", "NAME", "Only the tables of these names.");
+            list(
+                    "--account",
+                    "ID",
+                    "Recover only the tables of this account. Repeat the flag or use commas for more.");
+    private final OptionSpec tables =
+            list(
+                    "--table",
+                    "NAME",
+                    "Recover only this table. Repeat the flag or use commas for more.");
     private final OptionSpec credentials =
             option(
                             "--credentials",
@@ -73,7 +86,10 @@ final class RecoverCommand implements Callable<Integer> {
                     .type(Path.class)
                     .build();
     private final OptionSpec profile =
-            option("--profile", "NAME", "Sign with this profile of the AWS tools; for one account.")
+            option(
+                            "--profile",
+                            "NAME",
+                            "Sign with this AWS profile. It works for one account only.")
                     .build();
 
     /** The flags that 'stator import' gets as they are. */
@@ -82,7 +98,10 @@ final class RecoverCommand implements Callable<Integer> {
                     endpoint,
                     profile,
                     option("--region", "NAME", "The region to sign for.").build(),
-                    option("--ca-bundle", "FILE", "Trust these certificates (PEM) with https.")
+                    option(
+                                    "--ca-bundle",
+                                    "FILE",
+                                    "Trust the certificates in this PEM file for HTTPS.")
                             .build());
 
     RecoverCommand(Console console) {
@@ -114,25 +133,27 @@ final class RecoverCommand implements Callable<Integer> {
         passedOn.forEach(spec::addOption);
         archive.addTo(spec.addOption(moment));
         spec.usageMessage()
-                .header(
-                        "Writes the tables of stopped nodes or a damaged archive into a cluster or into files.",
-                        "")
                 .description(
-                        "For a cluster that has lost its quorum for good. It takes each partition from the"
-                                + " replica that is furthest, fills damaged ranges from the others, and lists"
-                                + " what may be missing, stale or torn. It changes nothing in the directories."
-                                + " After an interruption the same command goes on.")
+                        "Use it when a cluster has lost its quorum permanently, or when a backup is damaged. It writes the tables into another cluster or into files, and changes nothing in the directories or the archive.",
+                        "It reads each partition from its most recent replica, and takes damaged key ranges from the other replicas. The report lists what may be missing or stale. With the directory of only one node, items may be stale even if the exit code is 0.",
+                        "After an interruption or exit code 1, run the same command again to continue.")
                 .footer(
-                        "",
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
                         "  stator recover /mnt/alpha /mnt/beta --output recovered",
-                        "  stator recover --archive s3://backups/stator --backup nightly --output recovered",
-                        "",
-                        "Exit codes: 0 done, 9 done but something is missing, stale or torn, 1 not done, 2 wrong flags,",
-                        "4 a node runs in a directory, 5 a later version has written it, 6 no permission.",
-                        "With the directory of one node alone, the items may be stale although the code is 0.",
-                        "");
+                        "  stator recover --archive s3://backups/stator --backup nightly --output recovered")
+                .exitCodeList(
+                        ExitCode.listed(
+                                Map.of(
+                                        ExitCode.OK,
+                                        "Finished, and nothing is known to be missing or stale.",
+                                        ExitCode.FAILED,
+                                        "Not finished: an import failed, or the output cannot be written."),
+                                ExitCode.USAGE,
+                                ExitCode.DIRECTORY_IN_USE,
+                                ExitCode.DIRECTORY_UNREADABLE,
+                                ExitCode.NO_PERMISSION,
+                                ExitCode.INCOMPLETE));
         return spec;
     }
 

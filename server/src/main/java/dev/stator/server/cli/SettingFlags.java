@@ -45,6 +45,14 @@ final class SettingFlags {
         return option.arity("1").paramLabel(setting.label()).build();
     }
 
+    /** Returns the paragraph of a command's help that names the keys of its file. */
+    static String keysOf(Setting.Command command) {
+
+        return "Flags override the configuration file. Its keys are "
+                + String.join(", ", Setting.keysOf(command))
+                + ". docs/reference/configuration.md describes them.";
+    }
+
     CommandSpec addTo(CommandSpec spec) {
         options.values().forEach(spec::addOption);
         return spec;

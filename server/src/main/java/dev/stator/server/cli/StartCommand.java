@@ -9,7 +9,6 @@ import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code stator start}: the embedded cluster. */
@@ -27,47 +26,23 @@ final class StartCommand implements Callable<Integer> {
     CommandSpec spec() {
         CommandSpec spec = SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this));
         flags.addTo(spec.name("start"));
-        String keys =
-                Setting.of(Setting.Command.START).stream()
-                        .map(Setting::key)
-                        .filter(key -> !key.isEmpty())
-                        .collect(Collectors.joining(", "));
         spec.usageMessage()
-                .header("Runs a whole cluster in this process.", "")
                 .description(
-                        "Three storage nodes in the zones a, b and c, a request router, MemDS and"
-                                + " auto-admin, all in one process. A write is answered when it is on"
-                                + " disk in two of the three zones, so the process may be killed at any"
-                                + " time. Ctrl-C stops it.")
+                        "The process runs three storage nodes, in the zones a, b and c. A write is acknowledged once two of them have it on disk, so you may kill the process at any time. All three use the same disk. Ctrl-C stops it.")
                 .footer(
-                        "",
-                        "Flags win over the configuration file, whose keys are " + keys + ":",
-                        "",
+                        SettingFlags.keysOf(Setting.Command.START),
+                        "A configuration file:",
                         "  port: 8000",
-                        "  dataDir: /var/lib/stator        # relative paths start at the file's"
-                                + " directory",
-                        "  credentials:                    # without any, every access key is"
-                                + " accepted",
-                        "    - accessKeyId: AKIDEXAMPLE",
-                        "      secretAccessKey: choose-your-own",
-                        "      account: \"000000000001\"     # whose tables these are; default"
-                                + " 123456789012",
-                        "  tls: {certificate: cert.pem, key: key.pem}   # speak HTTPS; renewed"
-                                + " files are taken while it runs",
-                        "  metrics: 10.0.0.1:9464          # where Prometheus finds /metrics",
-                        "",
-                        "credentialsFile names a file with such a list, which is read again"
-                                + " whenever it changes.",
-                        "",
+                        "  dataDir: /var/lib/stator",
+                        "  credentials:                    # without this key, every access key is accepted",
+                        "    - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own}",
+                        "  tls: {certificate: cert.pem, key: key.pem}",
+                        "  metrics: 10.0.0.1:9464          # Prometheus scrapes /metrics here",
                         "The flags of DynamoDB Local work too: -inMemory, -dbPath DIR, -port PORT, -sharedDb, -cors.",
-                        "",
                         "Examples:",
-                        "  stator start                             port 8000, data in"
-                                + " ./stator-data",
-                        "  stator start --port 0 --in-memory        a throw-away server on a free"
-                                + " port",
-                        "  stator start --data-dir /var/lib/stator --config /etc/stator.yaml",
-                        "");
+                        "  stator start                             # port 8000, data in ./stator-data",
+                        "  stator start --port 0 --in-memory        # a temporary server on a free port",
+                        "  stator start --data-dir /var/lib/stator --config /etc/stator.yaml");
         return spec;
     }
 

@@ -1,10 +1,13 @@
 package dev.stator.server.cli;
 
 import dev.stator.interchange.TypedText;
+import dev.stator.interchange.command.CommandHelp;
+import dev.stator.interchange.command.CommandList;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.process.ClusterLauncher;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,15 +17,13 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code stator} command with its subcommands. */
-final class StatorCommand {
-    private static final int USAGE_WIDTH = 100;
+public final class StatorCommand {
 
     private final Console console;
     private final CommandLine commandLine;
@@ -30,7 +31,7 @@ final class StatorCommand {
     StatorCommand(ServerLauncher launcher, Console console) {
         this.console = console;
         CommandSpec spec =
-                SharedOptions.withHelp(CommandSpec.create())
+                SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(CommandList.OF_STATOR))
                         .name("stator")
                         .version("stator " + version())
                         .addSubcommand(
@@ -49,19 +50,13 @@ final class StatorCommand {
                                 subcommand(new TrainingCommand(launcher, console).spec()));
         spec.usageMessage()
                 .description(
-                        "A replicated, partitioned database that speaks the DynamoDB API: any AWS SDK, the AWS"
-                                + " CLI and their tools work with it.")
-                .synopsisSubcommandLabel("COMMAND")
+                        "Stator is a replicated, partitioned database with the API of DynamoDB. The AWS SDKs, the AWS CLI and tools built on them work with it.")
                 .footer(
-                        "",
                         "First steps:",
                         "  stator start",
                         "  aws dynamodb list-tables --endpoint-url http://localhost:8000",
-                        "",
-                        "'stator COMMAND --help' says more. Exit codes: 0 done, 1 failed, 2 wrong flags or",
-                        "configuration, 3 port in use, 4 data directory in use, 5 data directory of another version",
-                        "or damaged, 6 no permission, 7 not a member of the cluster, 8 disk full.",
-                        "");
+                        "'stator COMMAND --help' describes a command.")
+                .exitCodeList(ExitCode.listed(Map.of(), ExitCode.values()));
         commandLine =
                 new CommandLine(spec)
                         .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
@@ -73,14 +68,19 @@ final class StatorCommand {
                                 text ->
                                         TypedText.path(
                                                 text, why -> new TypeConversionException(why)))
-                        .setUsageHelpWidth(USAGE_WIDTH)
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)
                         .setExecutionExceptionHandler(this::failed);
-        // Not for the subcommands, as setHelpSectionMap would have it.
-        spec.usageMessage()
-                .sectionMap()
-                .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> Subcommands.listing());
+        CommandHelp.install(commandLine);
+    }
+
+    static StatorCommand ofProcess() {
+        return new StatorCommand(new ClusterLauncher(), new Console(System.out, System.err));
+    }
+
+    /** Returns the declarations of the commands that this program runs. */
+    public static CommandSpec declarations() {
+        return ofProcess().commandLine.getCommandSpec();
     }
 
     private static CommandLine subcommand(CommandSpec spec) {
@@ -170,9 +170,10 @@ final class StatorCommand {
         if (!isTop) {
             return firstLine(e);
         }
-        return Subcommands.names().contains(word)
+        List<String> names = CommandList.OF_STATOR.names();
+        return names.contains(word)
                 ? "'" + word + "' is in stator-tools.jar, which the command 'stator' runs"
-                : "'" + word + "' is not a command" + suggestion(word, Subcommands.names(), "");
+                : "'" + word + "' is not a command" + suggestion(word, names, "");
     }
 
     private static String suggestion(String typed, List<String> known, String before) {

@@ -10,6 +10,7 @@ import dev.stator.server.recover.VerifyState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,8 +29,7 @@ final class VerifyCommand implements Callable<Integer> {
                     .arity("0..*")
                     .paramLabel("PLACE")
                     .description(
-                            "The data directory of a stopped node or of 'stator start'. Several"
-                                    + " directories of one cluster are judged together.")
+                            "The data directory of a stopped node or of 'stator start'. Several directories of one cluster are checked together.")
                     .build();
 
     private final OptionSpec state =
@@ -37,13 +37,12 @@ final class VerifyCommand implements Callable<Integer> {
                     "--state",
                     Path.class,
                     "FILE",
-                    "Save the progress in this file (default: in ~/.local/state/stator).");
+                    "Save the progress in this file. Default: a file in ~/.local/state/stator.");
     private final OptionSpec restart =
             OptionSpec.builder("--restart")
                     .type(boolean.class)
                     .initialValue(false)
-                    .description(
-                            "Read everything again, also what an interrupted run has found sound.")
+                    .description("Start over, and ignore the progress of an interrupted run.")
                     .build();
 
     VerifyCommand(Console console) {
@@ -58,16 +57,30 @@ final class VerifyCommand implements Callable<Integer> {
         archive.addTo(spec);
         spec.addOption(state).addOption(restart);
         spec.usageMessage()
-                .header("Checks stored data, and says what is wrong and what is restorable.", "")
+                .description(
+                        "It reads all stored data, checks the checksums, and changes nothing. An interrupted run continues where it stopped.")
                 .footer(
-                        "",
+                        "For an archive, each table and backup is listed with a state:",
+                        "  whole       it can be restored",
+                        "  behind      its recovery window ends more than 5 minutes before the archive's last write",
+                        "  lost        it cannot be restored",
+                        "  elsewhere   it can be restored, but is stored in an earlier epoch or another cluster's folder",
+                        "  left out    the table was being created, loaded or deleted",
                         "Examples:",
                         "  stator verify /var/lib/stator",
-                        "  stator verify --archive s3://backups/stator --archive-key-file archive.key",
-                        "",
-                        "Exit codes: 0 sound, 1 something is wrong, 2 wrong flags, 4 a node runs in the directory,",
-                        "5 a later version has written it, 6 no permission.",
-                        "");
+                        "  stator verify --archive s3://backups/stator --archive-key-file archive.key")
+                .exitCodeList(
+                        ExitCode.listed(
+                                Map.of(
+                                        ExitCode.OK,
+                                        "The data is intact.",
+                                        ExitCode.FAILED,
+                                        "Data is damaged or lost, or cannot be read.",
+                                        ExitCode.USAGE,
+                                        "The flags are invalid, or an encryption key is missing."),
+                                ExitCode.DIRECTORY_IN_USE,
+                                ExitCode.DIRECTORY_UNREADABLE,
+                                ExitCode.NO_PERMISSION));
         return spec;
     }
 

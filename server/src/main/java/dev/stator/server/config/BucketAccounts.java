@@ -9,20 +9,30 @@ import java.util.regex.Pattern;
 /** Reads the key {@code buckets}: the accounts that may use each bucket, by its name. */
 final class BucketAccounts {
     private static final int BUCKETS_MAX = 1_000;
-    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+    private static final Pattern NAME_FORM = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
     private static final Pattern ACCOUNT = Pattern.compile("[0-9]{12}");
+
+    private static final NestedKey<String> NAME =
+            NestedKey.text(
+                    "name",
+                    BucketAccounts::name,
+                    "The name of the bucket. Create the bucket or folder yourself.");
+    private static final NestedKey<List<String>> ACCOUNTS =
+            NestedKey.words(
+                    "accounts",
+                    BucketAccounts::accountsOf,
+                    "The accounts that may read and write the entire bucket.");
+    static final List<NestedKey<?>> KEYS = List.of(NAME, ACCOUNTS);
 
     private BucketAccounts() {}
 
     static Optional<Map<String, List<String>>> read(ConfigSection top, String key) {
         Map<String, List<String>> accounts = new HashMap<>();
         for (ConfigSection bucket : top.sections(key, BUCKETS_MAX)) {
-            String name = bucket.requiredParsed("name", BucketAccounts::name);
-            Optional<List<String>> allowed =
-                    bucket.parsedWords("accounts", BucketAccounts::accountsOf);
-            bucket.refuseOtherKeys();
-            if (accounts.put(name, allowed.orElseThrow(() -> bucket.missing("accounts"))) != null) {
-                throw bucket.refuse("name", "'" + name + "' is the name of another bucket");
+            String name = NAME.in(bucket);
+            NestedKey.refuseOthers(bucket, KEYS);
+            if (accounts.put(name, ACCOUNTS.in(bucket)) != null) {
+                throw bucket.refuse(NAME.key(), "'" + name + "' is the name of another bucket");
             }
         }
         if (accounts.isEmpty() && top.has(key)) {
@@ -32,7 +42,7 @@ final class BucketAccounts {
     }
 
     private static String name(String text) {
-        if (!NAME.matcher(text).matches()) {
+        if (!NAME_FORM.matcher(text).matches()) {
             throw new ConfigException(
                     "'"
                             + text

@@ -131,7 +131,7 @@ public final class ConfigFile {
                 }
             }
         }
-        top.refuseOtherKeys();
+        top.refuseOtherKeys(Setting.keysOf(command));
         return settings;
     }
 }

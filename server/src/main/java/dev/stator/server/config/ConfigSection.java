@@ -4,21 +4,15 @@ import dev.stator.interchange.TypedText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A mapping of the configuration file. It is asked for each key that may stand in it, and at the
- * end refuses the keys that nobody asked for; so the code that reads a section is also the list of
- * what it may hold.
- */
+/** A mapping of the configuration file. Its errors name the file, the line and the key. */
 final class ConfigSection {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
@@ -35,16 +29,11 @@ final class ConfigSection {
     private final YamlNode.Mapping mapping;
     private final String fileName;
     private final String path;
-    private final SequencedSet<String> asked = new LinkedHashSet<>();
 
     ConfigSection(YamlNode.Mapping mapping, String fileName, String path) {
         this.mapping = mapping;
         this.fileName = fileName;
         this.path = path;
-    }
-
-    Optional<String> text(String key) {
-        return parsed(key, text -> text);
     }
 
     /** A text that {@code parse} turns into a value, or refuses by a {@link ConfigException}. */
@@ -104,7 +93,7 @@ final class ConfigSection {
 
     /** The same of several words: a list, or one text with commas between them. */
     <T> Optional<T> parsedWords(String key, Function<List<String>, T> parse) {
-        YamlNode node = ask(key);
+        YamlNode node = valueOf(key);
         if (!(node instanceof YamlNode.Sequence(List<YamlNode> elements, int _))) {
             return parsed(key, text -> parse.apply(List.of(text.split(",", -1))));
         }
@@ -123,10 +112,6 @@ final class ConfigSection {
         } catch (ConfigException e) {
             throw refuse(key, node, e.line());
         }
-    }
-
-    <T> T requiredParsed(String key, Function<String, T> parse) {
-        return parsed(key, parse).orElseThrow(() -> missing(key));
     }
 
     /** Takes a relative path from the directory of the file. */
@@ -153,7 +138,7 @@ final class ConfigSection {
 
     /** A mapping inside of this one; empty where the key is absent. */
     Optional<ConfigSection> section(String key) {
-        YamlNode node = ask(key);
+        YamlNode node = valueOf(key);
         if (node == null) {
             return Optional.empty();
         }
@@ -165,7 +150,7 @@ final class ConfigSection {
 
     /** The mappings of a sequence; empty where the key is absent. */
     List<ConfigSection> sections(String key, int max) {
-        YamlNode node = ask(key);
+        YamlNode node = valueOf(key);
         if (node == null) {
             return List.of();
         }
@@ -190,23 +175,22 @@ final class ConfigSection {
         return sections;
     }
 
-    /** Refuses keys that were not asked for. */
-    void refuseOtherKeys() {
+    void refuseOtherKeys(List<String> known) {
         for (var entry : mapping.entries().entrySet()) {
-            if (!asked.contains(entry.getKey())) {
+            if (!known.contains(entry.getKey())) {
                 throw new ConfigException(
                         "%s: %s: unknown key; known %s: %s"
                                 .formatted(
                                         place(entry.getValue()),
                                         pathOf(entry.getKey()),
                                         path.isEmpty() ? "at the top level" : "in " + path,
-                                        String.join(", ", asked)));
+                                        String.join(", ", known)));
             }
         }
     }
 
     boolean isEmptyList(String key) {
-        return ask(key) instanceof YamlNode.Sequence list && list.elements().isEmpty();
+        return valueOf(key) instanceof YamlNode.Sequence list && list.elements().isEmpty();
     }
 
     boolean has(String key) {
@@ -228,7 +212,7 @@ final class ConfigSection {
     }
 
     private Optional<YamlNode.Scalar> scalar(String key) {
-        YamlNode node = ask(key);
+        YamlNode node = valueOf(key);
         if (node == null) {
             return Optional.empty();
         }
@@ -241,8 +225,8 @@ final class ConfigSection {
         return Optional.of(scalar);
     }
 
-    private @Nullable YamlNode ask(String key) {
-        asked.add(key);
+    private @Nullable YamlNode valueOf(String key) {
+
         return mapping.entries().get(key);
     }
 

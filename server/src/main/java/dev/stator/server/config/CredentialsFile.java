@@ -21,6 +21,42 @@ public final class CredentialsFile {
     private static final int SECRET_LENGTH_MAX = 256;
     private static final int SESSION_TOKEN_LENGTH_MAX = 4096;
 
+    private static final NestedKey<String> ACCESS_KEY_ID =
+            NestedKey.text(
+                    "accessKeyId",
+                    visible("an access key id", ACCESS_KEY_LENGTH_MAX),
+                    "The access key ID, of up to 128 characters.");
+    private static final NestedKey<String> SECRET_ACCESS_KEY =
+            NestedKey.text(
+                    "secretAccessKey",
+                    visible("a secret access key", SECRET_LENGTH_MAX),
+                    "Its secret, of up to 256 characters.");
+    private static final NestedKey<String> ACCOUNT =
+            NestedKey.text(
+                            "account",
+                            CredentialsFile::account,
+                            "The account whose tables this key uses: twelve digits.")
+                    .orElse(Credential.DEFAULT_ACCOUNT_ID, Credential.DEFAULT_ACCOUNT_ID);
+    private static final NestedKey<Optional<String>> SESSION_TOKEN =
+            NestedKey.text(
+                            "sessionToken",
+                            visible("a session token", SESSION_TOKEN_LENGTH_MAX),
+                            "The token of temporary credentials, which each request must carry.")
+                    .optional();
+    private static final NestedKey<Optional<Instant>> EXPIRES =
+            NestedKey.text(
+                            "expires",
+                            CredentialsFile::instant,
+                            "With sessionToken: when the key expires, such as 2030-12-31T23:59:59Z.")
+                    .optional();
+    private static final NestedKey<Boolean> OPERATOR =
+            NestedKey.bool(
+                    "operator",
+                    false,
+                    "Whether this key may use 'stator admin' and the console's pages about the cluster.");
+    static final List<NestedKey<?>> KEYS =
+            List.of(ACCESS_KEY_ID, SECRET_ACCESS_KEY, ACCOUNT, SESSION_TOKEN, EXPIRES, OPERATOR);
+
     private CredentialsFile() {}
 
     /**
@@ -32,7 +68,7 @@ public final class CredentialsFile {
         YamlNode.Mapping content = YamlDocument.parseList(TextFile.read(file), name, "credentials");
         ConfigSection top = new ConfigSection(content, name, "");
         List<Credential> credentials = credentials(top);
-        top.refuseOtherKeys();
+        top.refuseOtherKeys(List.of("credentials"));
         if (credentials.isEmpty()) {
             throw top.refuse("credentials", "names no access key");
         }
@@ -59,10 +95,10 @@ public final class CredentialsFile {
         Set<String> keys = new LinkedHashSet<>();
         for (ConfigSection section : top.sections("credentials", CREDENTIALS_MAX)) {
             Credential credential = credential(section);
-            section.refuseOtherKeys();
+            NestedKey.refuseOthers(section, KEYS);
             if (!keys.add(credential.accessKeyId())) {
                 throw section.refuse(
-                        "accessKeyId", "'" + credential.accessKeyId() + "' is given twice");
+                        ACCESS_KEY_ID.key(), "'" + credential.accessKeyId() + "' is given twice");
             }
             credentials.add(credential);
         }
@@ -72,20 +108,14 @@ public final class CredentialsFile {
     private static Credential credential(ConfigSection section) {
         Credential credential =
                 new Credential(
-                        section.requiredParsed(
-                                "accessKeyId", visible("an access key id", ACCESS_KEY_LENGTH_MAX)),
-                        section.requiredParsed(
-                                "secretAccessKey",
-                                visible("a secret access key", SECRET_LENGTH_MAX)),
-                        section.parsed("account", CredentialsFile::account)
-                                .orElse(Credential.DEFAULT_ACCOUNT_ID),
-                        section.parsed(
-                                "sessionToken",
-                                visible("a session token", SESSION_TOKEN_LENGTH_MAX)),
-                        section.parsed("expires", CredentialsFile::instant),
-                        section.bool("operator").orElse(false));
+                        ACCESS_KEY_ID.in(section),
+                        SECRET_ACCESS_KEY.in(section),
+                        ACCOUNT.in(section),
+                        SESSION_TOKEN.in(section),
+                        EXPIRES.in(section),
+                        OPERATOR.in(section));
         if (credential.expires().isPresent() && credential.sessionToken().isEmpty()) {
-            throw section.refuse("expires", "is for keys with a sessionToken only");
+            throw section.refuse(EXPIRES.key(), "is for keys with a sessionToken only");
         }
         return credential;
     }

@@ -15,47 +15,47 @@ public enum JavaProperty {
             "stator.shards",
             Form.SHARDS,
             "",
-            "The shards of each node: 1, 2, 4, 8 or 16. The default follows the processors."),
+            "The number of shards (threads) over which a node spreads its replicas: 1, 2, 4, 8 or 16. The default depends on the number of processors."),
     SPLIT_SIZE_BYTES(
             "stator.split.sizeBytes",
             Form.POSITIVE,
             SplitLimits.DEFAULT.sizeBytes(),
-            "The size at which a partition is split."),
+            "The size in bytes at which a partition is split."),
     SPLIT_WRITES_PER_SECOND(
             "stator.split.writesPerSecond",
             Form.POSITIVE,
             SplitLimits.DEFAULT.writesPerSecond(),
-            "The writes a second that make a partition hot; three reads count as one write."),
+            "The writes per second at which a partition is hot. Three reads count as one write."),
     SPLIT_WINDOW_MILLIS(
             "stator.split.windowMillis",
             Form.POSITIVE,
             TimeUnit.NANOSECONDS.toMillis(SplitLimits.DEFAULT.windowNanos()),
-            "The length of each of the three windows in which a partition must be hot."),
+            "A partition is split if it is hot in three consecutive periods of this length."),
     STREAM_RETENTION_SECONDS(
             "stator.changeLog.retentionSeconds",
             Form.PERIOD,
             TimeUnit.MILLISECONDS.toSeconds(StreamPeriods.DEFAULT.retentionMillis()),
-            "How long stream records, ended shards and ended streams are kept."),
+            "How long stream records, closed shards and disabled streams are kept."),
     STREAM_SHARD_SECONDS(
             "stator.changeLog.shardSeconds",
             Form.PERIOD,
             TimeUnit.MILLISECONDS.toSeconds(StreamPeriods.DEFAULT.shardMillis()),
-            "The age at which a shard of a stream ends."),
+            "The age at which a shard of a stream is closed."),
     CHANGE_LOG_MIB(
             "stator.changeLog.budgetMiB",
             Form.ANY,
             "",
-            "The space for stream records on a node. The default follows the disk."),
+            "The disk space for stream records on a node. The default is a tenth of the free space, and 64 with --in-memory."),
     DIRECT_FILES(
             FileDisk.DIRECT_PROPERTY,
             Form.ANY,
             true,
-            "false: write the WAL through the page cache."),
+            "With false, the write-ahead log is written through the page cache."),
     NO_NATIVE_TRANSPORT(
             "io.netty.transport.noNative",
             Form.ANY,
             false,
-            "true: use neither io_uring nor epoll."),
+            "With true, neither io_uring nor epoll is used."),
 
     // ---- For tests only: this one and all that follow
 
@@ -63,12 +63,12 @@ public enum JavaProperty {
             "stator.unsynced",
             Form.ANY,
             "",
-            "lost: the end of the process loses what was not synced, as a power cut does."),
+            "With lost, the end of the process discards what was not synced, as a power cut does."),
     LOG_SYNC(
             "stator.logSync",
             Form.ANY,
             "",
-            "omitted: with stator.unsynced, the WAL is not synced, so acknowledged writes are lost."),
+            "With omitted and stator.unsynced, the write-ahead log is not synced, so acknowledged writes are lost."),
     SLOW_DISK(
             "stator.slowDisk",
             Form.ANY,
@@ -83,7 +83,7 @@ public enum JavaProperty {
             "stator.router.pauseMillis",
             Form.ANY,
             2_000,
-            "From this length on, a router refuses the writes that arrived in a pause. At least 1000."),
+            "After a pause of the process of this length, a router rejects the writes that arrived meanwhile. At least 1000."),
     ARCHIVE_UPLOAD_MILLIS(
             "stator.archiveUploadMillis",
             Form.ANY,
@@ -93,7 +93,7 @@ public enum JavaProperty {
             "stator.archiveSettleMillis",
             Form.ANY,
             60_000,
-            "How far closed timestamps stay behind the clock. It must exceed the difference between the clocks; 'stator start' has one clock, and the default 0."),
+            "How far the latest restorable time stays behind the clock, at least. It must exceed the difference between the clocks of the nodes. In 'stator start' the default is 0."),
     INCREMENT_MILLIS_MIN(
             "stator.incrementMillisMin",
             Form.ANY,
@@ -103,7 +103,7 @@ public enum JavaProperty {
             "stator.canaryPresenceMillis",
             Form.ANY,
             TimeUnit.NANOSECONDS.toMillis(CanaryTiming.DEFAULT.presenceNanos()),
-            "How often a node tells the canaries of its presence. Their other periods scale with it."),
+            "How often a node announces itself to the canaries. Their other periods scale with it."),
     PROGRAM(
             "stator.program",
             Form.ANY,

@@ -9,8 +9,14 @@ import java.util.function.Function;
  * ConfigException}.
  *
  * @param label stands for the value in the help
+ * @param nested the keys inside the value
  */
-record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<T> ofKey) {
+record Parser<T>(
+        Form form,
+        String label,
+        Function<String, T> ofFlag,
+        KeyReader<T> ofKey,
+        List<NestedKey<?>> nested) {
     /** How a flag takes its value. */
     enum Form {
         /** The flag alone means true. */
@@ -31,7 +37,8 @@ record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<
     }
 
     static <T> Parser<T> text(String label, Function<String, T> parse) {
-        return new Parser<>(Form.TEXT, label, parse, (top, key, _) -> top.parsed(key, parse));
+        return new Parser<>(
+                Form.TEXT, label, parse, (top, key, _) -> top.parsed(key, parse), List.of());
     }
 
     static <T> Parser<T> words(String label, Function<List<String>, T> parse) {
@@ -39,11 +46,12 @@ record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<
                 Form.WORDS,
                 label,
                 text -> parse.apply(List.of(text.split(",", -1))),
-                (top, key, _) -> top.parsedWords(key, parse));
+                (top, key, _) -> top.parsedWords(key, parse),
+                List.of());
     }
 
     /** For a list or a mapping, which no flag can give. */
-    static <T> Parser<T> structured(KeyReader<T> reader) {
+    static <T> Parser<T> structured(List<NestedKey<?>> nested, KeyReader<T> reader) {
         return new Parser<>(
                 Form.TEXT,
                 "",
@@ -51,12 +59,13 @@ record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<
                     throw new IllegalArgumentException(
                             "only the file can give this value: " + text);
                 },
-                reader);
+                reader,
+                nested);
     }
 
     /** Returns the same for the flag, with another reader of the key. */
     Parser<T> inFile(KeyReader<T> reader) {
-        return new Parser<>(form, label, ofFlag, reader);
+        return new Parser<>(form, label, ofFlag, reader, nested);
     }
 
     @SuppressWarnings("OptionalMapToOptional") // The outer one says whether the key is given.
@@ -65,6 +74,7 @@ record Parser<T>(Form form, String label, Function<String, T> ofFlag, KeyReader<
                 form,
                 label,
                 ofFlag.andThen(Optional::of),
-                (top, key, flags) -> ofKey.read(top, key, flags).map(Optional::of));
+                (top, key, flags) -> ofKey.read(top, key, flags).map(Optional::of),
+                nested);
     }
 }

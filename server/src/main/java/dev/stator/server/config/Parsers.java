@@ -28,7 +28,12 @@ public final class Parsers {
     private static final Duration PERIOD_MAX = Duration.ofDays(365);
 
     static final Parser<Boolean> SWITCH =
-            new Parser<>(Parser.Form.SWITCH, "", Boolean::valueOf, (top, key, _) -> top.bool(key));
+            new Parser<>(
+                    Parser.Form.SWITCH,
+                    "",
+                    Boolean::valueOf,
+                    (top, key, _) -> top.bool(key),
+                    List.of());
     static final Parser<Integer> PORT = number("PORT", 0, Endpoint.PORT_MAX);
     static final Parser<Integer> MIB =
             number("MIB", "a number of MiB from %d to %d", 16, 100_000_000);
@@ -81,14 +86,16 @@ public final class Parsers {
                 .inFile((top, key, _) -> folder.read(top, key, parse));
     }
 
-    static <T> Parser<T> section(Function<ConfigSection, T> read) {
-        return Parser.structured((top, key, _) ->
-                top.section(key)
-                        .map(section -> {
-                            T value = read.apply(section);
-                            section.refuseOtherKeys();
-                            return value;
-                        }));
+    static <T> Parser<T> section(List<NestedKey<?>> keys, Function<ConfigSection, T> read) {
+        return Parser.structured(
+                keys,
+                (top, key, _) ->
+                        top.section(key)
+                                .map(section -> {
+                                    T value = read.apply(section);
+                                    NestedKey.refuseOthers(section, keys);
+                                    return value;
+                                }));
     }
 
     static Level level(String text) {

@@ -20,7 +20,8 @@ import org.slf4j.event.Level;
 /**
  * A setting of {@code stator start} or {@code stator node}. Each is declared here and nowhere else:
  * the keys of the file, the flags and their help follow from the declarations. {@link Settings}
- * holds the values. {@link JavaProperty} has the settings that are properties of the JVM.
+ * holds the values. {@link JavaProperty} and {@link Variable} have the settings of the JVM and of
+ * the environment.
  */
 public final class Setting<T> {
     public enum Command {
@@ -45,7 +46,7 @@ public final class Setting<T> {
                     .flag("--host")
                     .only(Command.START)
                     .help(
-                            "Listen on this address. localhost is 127.0.0.1 and ::1, which only this machine reaches. With 0.0.0.0 other machines reach it too: configure credentials then.")
+                            "Listen on this address. localhost means 127.0.0.1 and ::1, which only this machine can reach. With 0.0.0.0 other machines can connect too, so configure credentials.")
                     .orElse("localhost");
     public static final Setting<Integer> PORT =
             key("port", Parsers.PORT)
@@ -57,20 +58,20 @@ public final class Setting<T> {
             key("dataDir", Parser.text("DIR", Folder.DATA::parse).inFile(Setting::dataDir))
                     .flag("--data-dir")
                     .only(Command.START)
-                    .help("Keep the data here; made where missing.")
+                    .help("Store the data in this directory, which is created if it is missing.")
                     .orElse("stator-data");
     public static final Setting<Boolean> IN_MEMORY =
             key("inMemory", Parsers.SWITCH.inFile(Setting::inMemory))
                     .flag("--in-memory")
                     .only(Command.START)
                     .help(
-                            "Write nothing to disk. Everything is gone when the process ends: for tests.")
+                            "Write nothing to disk. All data is lost when the process ends. This is meant for tests.")
                     .orElse("false");
     public static final Setting<Optional<Path>> SEED =
             flag("--seed", Parsers.path("DIR"))
                     .only(Command.START)
                     .help(
-                            "Create the tables of this directory: CreateTable requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and files with items named after the tables. Each is loaded once.")
+                            "Create tables and load their items from this directory, once for each table. It may hold CreateTable requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
                     .optional();
     public static final Setting<Boolean> AS_DYNAMODB_LOCAL =
             flag("--as-dynamodb-local", Parsers.SWITCH)
@@ -84,92 +85,98 @@ public final class Setting<T> {
     public static final Setting<String> NAME =
             flag("--name", Parser.text("NAME", text -> text))
                     .only(Command.NODE)
-                    .help("Run the node of this name in the file.")
+                    .help("The name of this node in the configuration file.")
                     .required();
     public static final Setting<List<NodeEntry>> NODES =
-            key("nodes", Parser.structured(NodeEntries::read))
+            key("nodes", Parser.structured(NodeEntries.KEYS, NodeEntries::read))
                     .only(Command.NODE)
                     .help(
-                            "The nodes of the cluster, in three zones. Each has a name, zone, rpc, http and dataDir, and may have roles and a rack.")
+                            "The nodes of the cluster, 300 at most. A new cluster has them in exactly three zones.")
                     .required();
     public static final Setting<Optional<Path>> NODE_DATA_DIR =
             flag("--data-dir", Parser.text("DIR", Folder.DATA::parse))
                     .only(Command.NODE)
-                    .help("Keep this node's data here.")
-                    .optional("what the file says");
+                    .help("Store this node's data in this directory.")
+                    .optional("the dataDir in the file");
     public static final Setting<Optional<NodeRoles>> ROLES =
             flag("--role", Parser.words("ROLE", Parsers::roles))
                     .only(Command.NODE)
                     .help(
-                            "Give the node these roles only: router, memds, storage, log. May be repeated, or list several with commas.")
-                    .optional("what the file says, else router, memds and storage");
+                            "Give the node only these roles: router, memds, storage, log. Repeat the flag or use commas for more.")
+                    .optional("the roles in the file, else router, memds and storage");
     public static final Setting<Boolean> JOIN =
             flag("--join", Parsers.SWITCH)
                     .only(Command.NODE)
                     .help(
-                            "Join the cluster of the other nodes in the file where this node is in none. The file may list some of them only.")
+                            "Join the cluster of the other nodes in the file, which may list only some of them. It has no effect on a node that is already a member.")
                     .orElse("false");
     public static final Setting<Boolean> NEW_ZONE =
             flag("--new-zone", Parsers.SWITCH)
                     .only(Command.NODE)
                     .help(
-                            "With --join: join although the cluster has no node in this node's zone. Partitions then have replicas in that zone, so it must fail apart from the others.")
+                            "With --join: allow a zone that the cluster does not have yet. Replicas are then placed in that zone, so it must fail independently of the others.")
                     .orElse("false");
     public static final Setting<Boolean> DISK_REPLACED =
             flag("--disk-replaced", Parsers.SWITCH)
                     .only(Command.NODE)
                     .help(
-                            "Fill an empty data directory from the other nodes, which must all be up, if it was that of a member. Without effect on one that is not empty, and where no cluster is formed yet.")
+                            "Rebuild a member's empty data directory from the other nodes, which must all be up. It has no effect on a directory that is not empty, or before the cluster has formed.")
                     .orElse("false");
     public static final Setting<Integer> FEATURE_LEVEL =
             key("featureLevel", Parsers.number("LEVEL", FeatureLevel.FIRST, FeatureLevel.HIGHEST))
                     .only(Command.NODE)
-                    .help("Hold the cluster's feature level back during an upgrade.")
+                    .help(
+                            "Keep the cluster at or below this feature level, so that an upgrade can be rolled back.")
                     .orElse(Integer.toString(FeatureLevel.HIGHEST));
     public static final Setting<Boolean> CANARIES =
             key("canaries", Parsers.SWITCH)
                     .only(Command.NODE)
-                    .help("Run a canary in each zone.")
+                    .help(
+                            "Run a canary in each zone, which sends test requests through the http port of every router. To turn the canaries off, set false on all nodes.")
                     .orElse("true");
     public static final Setting<Optional<RpcTlsConfig>> RPC_TLS =
-            key("rpcTls", Parsers.section(RpcTlsConfig::read))
+            key("rpcTls", Parsers.section(RpcTlsConfig.KEYS, RpcTlsConfig::read))
                     .only(Command.NODE)
-                    .help(
-                            "Use TLS between nodes: {certificates: DIR, keyPassword: TEXT, required: BOOLEAN}.")
-                    .optional("plain connections");
+                    .help("Use TLS between the nodes.")
+                    .optional("no TLS");
 
     // ---- Clients
 
     public static final Setting<Optional<Path>> CREDENTIALS_FILE =
             key("credentialsFile", Parsers.path("FILE"))
-                    .help("Read the credentials from this file, and again whenever it changes.")
+                    .help(
+                            "Read the list 'credentials' from this file instead. Changes take effect within a second. An invalid file is logged and ignored, unless the server is starting.")
                     .optional();
     public static final Setting<Optional<String>> REGION =
             key("region", Parser.text("NAME", Parsers::region))
                     .help(
-                            "Name this region in ARNs. With credentials, refuse signatures for other regions.")
-                    .optional("that of each signature");
+                            "The region in ARNs. With credentials, requests that are signed for another region are rejected.")
+                    .optional("the region that each request is signed for");
     public static final Setting<Optional<TlsFiles>> TLS =
-            key("tls", Parsers.section(TlsFiles::read))
+            key("tls", Parsers.section(TlsFiles.KEYS, TlsFiles::read))
                     .help(
-                            "Serve clients by HTTPS only: {certificate: FILE, key: FILE, keyPassword: TEXT}.")
+                            "Serve clients with HTTPS only. Renewed files take effect within a second.")
                     .optional();
     public static final Setting<List<Credential>> CREDENTIALS =
-            key("credentials", Parser.structured((top, key, _) -> CredentialsFile.inline(top, key)))
+            key(
+                            "credentials",
+                            Parser.structured(
+                                    CredentialsFile.KEYS,
+                                    (top, key, _) -> CredentialsFile.inline(top, key)))
                     .help(
-                            "Accept these access keys only. Each has an accessKeyId and a secretAccessKey, and may have account, sessionToken, expires and operator.")
+                            "Accept only these access keys, 10,000 at most. Without credentials, a key of twelve digits is the account of that number, and all other keys share the account 123456789012.")
                     .orElse(List.of(), "every key is accepted");
     public static final Setting<WebOrigins> ALLOWED_ORIGINS =
             key("allowedOrigins", Parsers.ORIGINS)
                     .flag("--allowed-origins")
                     .help(
-                            "Let only web pages of these origins call the API, with commas between them; or none. * is every page.")
+                            "Allow only web pages of these origins to call the API, separated by commas. An entry is an origin such as http://localhost:3000, a pattern such as https://*.example.com or http://localhost:*, or a host with any scheme and port. 'none' allows no page, and * every page.")
                     .orElse("*");
     public static final Setting<HostNames> ALLOWED_HOSTS =
             key("allowedHosts", Parser.words("NAMES", HostNames::parse))
                     .flag("--allowed-hosts")
                     .help(
-                            "Answer only under local host names and these, such as that of a proxy. *.example.com is every subdomain, * every name.")
+                            "Accept requests only for local host names and these, such as the name of a proxy. *.example.com allows every subdomain, and * every name.")
                     .orElse(
                             HostNames.NONE,
                             "local names on a loopback address without credentials, otherwise every name");
@@ -182,13 +189,13 @@ public final class Setting<T> {
             key("metrics", Parsers.LISTENER)
                     .flag("--metrics-port")
                     .help(
-                            "Answer http://127.0.0.1:PORT/metrics with metrics in the text format of Prometheus; 0 takes any free port. The key is HOST:PORT.")
+                            "Serve Prometheus metrics at /metrics, without authentication. The flag takes a port on 127.0.0.1, or 0 for any free one. The key takes HOST:PORT.")
                     .optional("none");
     public static final Setting<Duration> SCRUB_PERIOD =
             key("scrubPeriod", Parser.text("TIME", Parsers::period))
                     .flag("--scrub-period")
                     .help(
-                            "Compare the replicas of each partition once in this time, such as 12h or 7d.")
+                            "Compare the replicas of each partition once in this period, from 1s to 365d, such as 12h or 7d.")
                     .orElse(Duration.ofMillis(ScrubLimits.DEFAULT.periodMillis()).toDays() + "d");
     public static final Setting<Integer> SCRUB_RATE_MIB =
             key(
@@ -197,17 +204,18 @@ public final class Setting<T> {
                                     "MIB", "a number of MiB per second from %d to %d", 1, 10_000))
                     .flag("--scrub-rate")
                     .help(
-                            "Compare at most this many MiB a second of the partitions that a node leads.")
+                            "Limit how fast a node checks the partitions that it leads, in MiB per second.")
                     .orElse(Long.toString(ScrubLimits.DEFAULT.bytesPerSecond() >> 20));
     public static final Setting<ThrottlingMode> THROTTLING =
             key("throttling", Parser.text("MODE", Parsers::throttling))
                     .flag("--throttling")
                     .help(
-                            "provisioned: throttle requests beyond a table's capacity, as the service does; report: only count them.")
+                            "off, provisioned or report. provisioned throttles requests that exceed a table's capacity, as DynamoDB does. report only counts them.")
                     .orElse("off");
     public static final Setting<List<URI>> ALARM_WEBHOOKS =
             key("alarmWebhooks", Parser.words("URLS", Parsers::webhooks))
-                    .help("Post every alarm to these URLs. One without a path is an Alertmanager.")
+                    .help(
+                            "Post alarms to these URLs in the format of Alertmanager, 8 URLs at most. A URL without a path gets /api/v2/alerts; USER:PASSWORD@HOST uses basic authentication. Each change is posted, and all firing alarms every 30 s. The labels are alertname, severity, cluster, node and subject.")
                     .orElse(List.of(), "none");
 
     // ---- The archive
@@ -216,46 +224,48 @@ public final class Setting<T> {
             key("archive", Parsers.place(Folder.ARCHIVE, ArchiveLocation::parse))
                     .flag("--archive")
                     .help(
-                            "Archive every change of every table in this directory, or in s3://BUCKET/PREFIX.")
+                            "The archive, which holds backups and the changes for point-in-time recovery: a directory or s3://BUCKET/PREFIX. Without it, 'stator start' keeps an archive in its data directory, and a cluster of 'stator node' has no backups.")
                     .optional();
     public static final Setting<Optional<URI>> ARCHIVE_ENDPOINT =
             key("archiveEndpoint", Parser.text("URL", Parsers::s3Endpoint))
                     .flag("--archive-endpoint")
-                    .help("Reach the archive's bucket at this address.")
-                    .optional("Amazon S3");
+                    .help("The URL of the S3 server that has the archive's bucket.")
+                    .optional("AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, else Amazon S3");
     public static final Setting<Optional<String>> ARCHIVE_PROFILE =
             key("archiveProfile", Parsers.S3_NAME)
                     .flag("--archive-profile")
-                    .help("Sign for the archive's bucket with this AWS profile.")
+                    .help(
+                            "The AWS profile with the credentials for the archive's bucket. Without it, the AWS SDK's default credentials are used.")
                     .optional();
     public static final Setting<Optional<String>> ARCHIVE_REGION =
             key("archiveRegion", Parsers.S3_NAME)
                     .flag("--archive-region")
-                    .help("The region of the archive's bucket.")
+                    .help(
+                            "The region of the archive's bucket. Without it, the profile's region or AWS_REGION is used.")
                     .optional();
     public static final Setting<Optional<S3Access.Addressing>> ARCHIVE_ADDRESSING =
             key("archiveAddressing", Parsers.S3_STYLE)
                     .flag("--archive-addressing")
-                    .help("Name the archive's bucket in the URL's 'path' or 'host'.")
-                    .optional("path with an endpoint");
+                    .help("path or host: which part of the URL names the archive's bucket.")
+                    .optional("path if an endpoint is set");
     public static final Setting<Optional<Path>> ARCHIVE_KEY_FILE =
             key("archiveKeyFile", Parsers.path("FILE"))
                     .flag("--archive-key-file")
                     .help(
-                            "Encrypt the archive with the first key of this file, as 'openssl rand -hex 32' prints one.")
+                            "Encrypt the archive with the first key in this file. Further keys, one per line, only decrypt. 'openssl rand -hex 32' creates a key.")
                     .optional();
     public static final Setting<Optional<Integer>> ARCHIVE_SPOOL_MIB =
             key("archiveSpool", Parsers.MIB)
                     .flag("--archive-spool")
                     .help(
-                            "Keep at most this many MiB on each node's disk while the archive's store is down.")
-                    .optional("a tenth of the free disk");
+                            "Queue at most this many MiB of changes on each node's disk while the archive is unreachable. Beyond that, the recovery windows get a gap.")
+                    .optional("a tenth of the free disk space");
     public static final Setting<Integer> ARCHIVE_SIZE_MIB =
             key("archiveSize", Parsers.MIB)
                     .flag("--archive-size")
                     .only(Command.START)
                     .help(
-                            "Without --archive: shorten the restore windows when the archive exceeds this many MiB. With --in-memory the default is a share of the memory.")
+                            "The size limit in MiB of the archive in the data directory. The oldest restore points are dropped to stay below it. With --in-memory, the default is a share of the memory.")
                     .orElse("10240");
 
     // ---- The buckets of exports and imports
@@ -264,22 +274,28 @@ public final class Setting<T> {
             key("bucketStore", Parsers.place(Folder.BUCKETS, BucketStore::parse))
                     .flag("--bucket-store")
                     .help(
-                            "Find the buckets of exports and imports as folders of this directory, or at this URL of an S3 server.")
+                            "Where the buckets for exports and imports are: the URL of an S3 server, s3:// for Amazon S3, or a directory whose folders are the buckets. Without it, 'stator start' uses buckets/ in its data directory.")
                     .optional();
     public static final Setting<Map<String, List<String>>> BUCKETS =
-            key("buckets", Parser.structured((top, key, _) -> BucketAccounts.read(top, key)))
-                    .help("The buckets that accounts may use. Each has a name and accounts.")
-                    .orElse(Map.of(), "the default account may use every folder");
+            key(
+                            "buckets",
+                            Parser.structured(
+                                    BucketAccounts.KEYS,
+                                    (top, key, _) -> BucketAccounts.read(top, key)))
+                    .help(
+                            "The buckets that accounts may use for exports and imports, 1,000 at most. An S3 server requires this key.")
+                    .orElse(Map.of(), "account 123456789012 may use every folder");
     public static final Setting<Optional<String>> BUCKET_PROFILE =
             key("bucketProfile", Parsers.S3_NAME)
-                    .help("Sign for the buckets with this AWS profile.")
+                    .help(
+                            "The AWS profile with the credentials for the buckets. Without it, the AWS SDK's default credentials are used.")
                     .optional();
     public static final Setting<Optional<String>> BUCKET_REGION =
             key("bucketRegion", Parsers.S3_NAME).help("The region of the buckets.").optional();
     public static final Setting<Optional<S3Access.Addressing>> BUCKET_ADDRESSING =
             key("bucketAddressing", Parsers.S3_STYLE)
-                    .help("Name a bucket in the URL's 'path' or 'host'.")
-                    .optional("path with a URL");
+                    .help("path or host: which part of the URL names a bucket.")
+                    .optional("path if bucketStore is a URL");
 
     private final Declaration<?> declared;
     private final Parser<T> parser;
@@ -302,6 +318,11 @@ public final class Setting<T> {
         return ALL.stream().filter(setting -> setting.declared.commands.contains(command)).toList();
     }
 
+    /** Returns the keys that the file of a command may have at its top level. */
+    public static List<String> keysOf(Command command) {
+        return of(command).stream().map(Setting::key).filter(key -> !key.isEmpty()).toList();
+    }
+
     /** Returns the key of the configuration file; empty if it has none. */
     public String key() {
         return declared.key;
@@ -315,6 +336,11 @@ public final class Setting<T> {
     /** Returns what stands for the flag's value in the help. */
     public String label() {
         return parser.label();
+    }
+
+    /** Returns the keys inside the value, or inside each entry of its list. */
+    public List<NestedKey<?>> nestedKeys() {
+        return parser.nested();
     }
 
     public String help() {
@@ -362,14 +388,14 @@ public final class Setting<T> {
     private static Declaration<Path> config(Command command) {
         return flag("--config", Parsers.path("FILE"))
                 .only(command)
-                .help("Read the configuration from this YAML file.");
+                .help("Read the configuration from this YAML file, which may have 1 MiB.");
     }
 
     private static Declaration<Level> logLevel(Command command) {
         return flag("--log-level", Parser.text("LEVEL", Parsers::level))
                 .only(command)
                 .help(
-                        "Write log messages of this level and above to the standard error: error, warn, info, debug, trace.");
+                        "Log messages of this level and above to the standard error: error, warn, info, debug or trace.");
     }
 
     private static Optional<Path> dataDir(ConfigSection top, String key, Settings flags) {

@@ -12,15 +12,26 @@ import java.util.Optional;
  * @param keyPassword of a key that is encrypted; never printed
  */
 public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword) {
+    private static final NestedKey<Path> CERTIFICATE =
+            NestedKey.path(
+                    "certificate",
+                    "A PEM file with the server's certificate, followed by its chain.");
+    private static final NestedKey<Path> KEY =
+            NestedKey.path("key", "A PEM file with the private key, in PKCS #8.");
+    static final NestedKey<Optional<String>> KEY_PASSWORD =
+            NestedKey.text(
+                            "keyPassword",
+                            text -> text,
+                            "The password of a private key that is encrypted.")
+                    .optional();
+    static final List<NestedKey<?>> KEYS = List.of(CERTIFICATE, KEY, KEY_PASSWORD);
+
     public TlsFiles(Path certificate, Path key) {
         this(certificate, key, Optional.empty());
     }
 
     static TlsFiles read(ConfigSection section) {
-        return new TlsFiles(
-                section.requiredParsed("certificate", section::path),
-                section.requiredParsed("key", section::path),
-                section.text("keyPassword"));
+        return new TlsFiles(CERTIFICATE.in(section), KEY.in(section), KEY_PASSWORD.in(section));
     }
 
     @Override

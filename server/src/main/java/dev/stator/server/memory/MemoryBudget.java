@@ -2,6 +2,7 @@ package dev.stator.server.memory;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.stator.replication.Limits;
+import dev.stator.server.config.Variable;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         long machineBytes =
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
                         .getTotalMemorySize();
-        String setting = System.getenv(MemorySetting.VARIABLE);
+        String setting = System.getenv(Variable.STATOR_MEMORY.name());
         return of(setting, Runtime.getRuntime().maxMemory(), machineBytes, nodes);
     }
 
@@ -232,6 +233,6 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
                                         heapBytes / MIB,
                                         neededBytes() / MIB,
                                         totalBytes / MIB,
-                                        MemorySetting.VARIABLE));
+                                        Variable.STATOR_MEMORY));
     }
 }

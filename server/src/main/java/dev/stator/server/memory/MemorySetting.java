@@ -1,5 +1,6 @@
 package dev.stator.server.memory;
 
+import dev.stator.server.config.Variable;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,7 +10,6 @@ import java.util.regex.Pattern;
  * sized by it before the virtual machine starts: {@code bin/programs} reads the same forms.
  */
 final class MemorySetting {
-    static final String VARIABLE = "STATOR_MEMORY";
 
     private static final long BYTES_MIN = 384L << 20;
     private static final int PERCENT_MAX = 100;
@@ -50,6 +50,6 @@ final class MemorySetting {
     }
 
     private static IllegalArgumentException refused(String value, String reason) {
-        return new IllegalArgumentException(VARIABLE + "=" + value + " " + reason);
+        return new IllegalArgumentException(Variable.STATOR_MEMORY + "=" + value + " " + reason);
     }
 }

@@ -17,157 +17,169 @@ public enum Metric {
     REQUEST_DURATION_SECONDS(
             HISTOGRAM,
             "stator_request_duration_seconds{operation,outcome}",
-            "From when a request was complete until it was answered."),
+            "The time from receiving a complete request to its response. The outcome is success, refused (a client error; CloudWatch: UserErrors), throttled or failed (a server error)."),
     AVAILABILITY_REQUESTS(
             COUNTER,
             "stator_availability_requests_total{measure,access}",
-            "Requests that count for availability, by who measured them."),
+            "Requests that count for availability. The measure is server, canary or application."),
     AVAILABILITY_FAILURES(
             COUNTER,
             "stator_availability_failures_total{measure,access}",
-            "Requests that count for availability and have failed."),
-    CONNECTIONS(GAUGE, "stator_connections", "Open connections of clients."),
+            "Requests that count for availability and failed."),
+    CONNECTIONS(GAUGE, "stator_connections", "Open client connections."),
     MEMDS_LOOKUPS(
             COUNTER,
             "stator_memds_lookups_total{node}",
-            "Tables and partitions that routers have asked a MemDS node for."),
+            "Lookups of tables and partitions that routers sent to a node with the role memds."),
 
     // ---- Overload and its limits
 
     OVERLOAD_REFUSALS(
             COUNTER,
             "stator_overload_refusals_total{cause}",
-            "Requests that were refused under load, with nothing done."),
+            "Requests that were rejected under overload, and had no effect. The cause is router or node (it waited there too long), memory (requests filled their share of it) or pause (the process was paused)."),
     OVERLOAD_DROPPED_CALLS(
             COUNTER,
             "stator_overload_dropped_calls_total{node}",
-            "Calls of routers that waited too long for a node, and were not begun."),
+            "Calls from routers that a storage node dropped because they had waited too long."),
     ROUTER_WAITING_REQUESTS(
-            GAUGE, "stator_router_waiting_requests{operation}", "Requests that wait to be begun."),
+            GAUGE,
+            "stator_router_waiting_requests{operation}",
+            "Requests that are queued at this router. It rises before any are rejected."),
     ROUTER_WINDOW_REQUESTS(
             GAUGE,
             "stator_router_window_requests{operation}",
-            "How many requests may be in flight."),
+            "How many requests of the operation's longest queue may be in flight."),
     ROUTER_WAIT_LIMIT_SECONDS(
-            GAUGE, "stator_router_wait_limit_seconds{operation}", "How long a request may wait."),
+            GAUGE,
+            "stator_router_wait_limit_seconds{operation}",
+            "How long a request may wait in the operation's longest queue."),
     ROUTER_RETRY_LIMIT(
-            GAUGE, "stator_router_retry_limit", "Retries that an account may make at once."),
-    REQUEST_MEMORY_BYTES(GAUGE, "stator_request_memory_bytes", "What requests and answers hold."),
+            GAUGE,
+            "stator_router_retry_limit",
+            "How many retries an HTTP thread runs at once for one account."),
+    REQUEST_MEMORY_BYTES(
+            GAUGE, "stator_request_memory_bytes", "The memory that requests and responses use."),
     REQUEST_MEMORY_LIMIT_BYTES(
-            GAUGE, "stator_request_memory_limit_bytes", "What requests and answers may hold."),
+            GAUGE,
+            "stator_request_memory_limit_bytes",
+            "The memory that requests and responses may use."),
     NODE_WAIT_LIMIT_SECONDS(
-            GAUGE, "stator_node_wait_limit_seconds", "How long a call may wait for a node."),
+            GAUGE,
+            "stator_node_wait_limit_seconds",
+            "How long a call may wait for a storage node."),
     NODE_WINDOW_SECONDS(
             GAUGE,
             "stator_node_window_seconds",
-            "The work that an account may have begun beside others."),
+            "The estimated work that one account may have in progress on a node's shard while other accounts use it."),
     STORE_UNWRITTEN_LIMIT_BYTES(
-            GAUGE, "stator_store_unwritten_limit_bytes", "What may wait for a node's store."),
+            GAUGE,
+            "stator_store_unwritten_limit_bytes",
+            "How far a node's store may fall behind its log before writes are held back."),
     INDEX_LAG_LIMIT_BYTES(
-            GAUGE, "stator_index_lag_limit_bytes", "What an index may lack of one partition."),
+            GAUGE,
+            "stator_index_lag_limit_bytes",
+            "How far a global index may fall behind one partition before writes are throttled."),
     PARTITION_LIMIT_UNITS(
             GAUGE,
             "stator_partition_limit_units{access}",
-            "The units a second that a partition serves under throttling."),
+            "The capacity units per second beyond which a partition is throttled."),
 
     // ---- Tables and indexes
 
     TABLE_CONSUMED_UNITS(
             COUNTER,
             "stator_table_consumed_units_total{account,table,index,access}",
-            "Capacity units that requests have consumed."),
+            "Consumed capacity units. With throttling off, a put or delete may be counted by its new item alone. CloudWatch: ConsumedReadCapacityUnits, ConsumedWriteCapacityUnits."),
     TABLE_PROVISIONED_UNITS(
             GAUGE,
             "stator_table_provisioned_units{account,table,index,access}",
-            "The provisioned capacity, in units a second."),
+            "The provisioned capacity, in units per second. CloudWatch: ProvisionedReadCapacityUnits, ProvisionedWriteCapacityUnits."),
     TABLE_LIMIT_UNITS(
             GAUGE,
             "stator_table_limit_units{account,table,index,access}",
-            "The units a second beyond which it is throttled."),
+            "The capacity units per second beyond which a table or index is throttled."),
     TABLE_BURST_UNITS(
             GAUGE,
             "stator_table_burst_units{account,table,index,access}",
-            "The unused capacity that is left for bursts, over all routers."),
+            "The remaining burst capacity, over all routers."),
     TABLE_THROTTLE_EVENTS(
             COUNTER,
             "stator_table_throttle_events_total{account,table,index,access,reason}",
-            "Items and pages that a limit has refused."),
+            "Throttled items and pages. CloudWatch: ReadThrottleEvents, WriteThrottleEvents, and by reason ReadKeyRangeThroughputThrottleEvents and the like."),
     TABLE_THROTTLED_UNITS(
             COUNTER,
             "stator_table_throttled_units_total{account,table,index,access,reason}",
-            "The least that the refused items and pages would have cost."),
+            "The least capacity that the throttled items and pages would have consumed."),
     TABLE_REQUESTS(
             COUNTER,
             "stator_table_requests_total{account,table,operation,outcome}",
-            "Requests that have used a table, by how they ended."),
+            "Requests that used a table. CloudWatch: ThrottledRequests (outcome throttled), SystemErrors (outcome failed)."),
     TABLE_REQUEST_DURATION_SECONDS(
             HISTOGRAM,
             "stator_table_request_duration_seconds{account,table,operation}",
-            "The time that the router took for successful requests."),
+            "The latency of successful requests. CloudWatch: SuccessfulRequestLatency."),
     TABLE_RETURNED_ITEMS(
             COUNTER,
             "stator_table_returned_items_total{account,table,operation}",
-            "Items of queries, scans and statements, and records of streams."),
+            "Items that queries, scans and statements returned, and records that GetRecords returned. CloudWatch: ReturnedItemCount, ReturnedRecordsCount."),
     TABLE_STREAM_RETURNED_BYTES(
             COUNTER,
             "stator_table_stream_returned_bytes_total{account,table}",
-            "The sizes of the records that GetRecords has returned."),
+            "The size of the records that GetRecords returned. CloudWatch: ReturnedBytes."),
     TABLE_FAILED_CONDITIONS(
             COUNTER,
             "stator_table_failed_conditions_total{account,table}",
-            "Writes of items whose condition did not hold."),
+            "Writes whose condition was false. CloudWatch: ConditionalCheckFailedRequests."),
     TABLE_TRANSACTION_CONFLICTS(
             COUNTER,
             "stator_table_transaction_conflicts_total{account,table}",
-            "Items that were refused because a transaction held them."),
+            "Requests for items that were rejected because of a transaction in progress. CloudWatch: TransactionConflict."),
     TABLE_EXPIRED_ITEMS(
             COUNTER,
             "stator_table_expired_items_total{account,table}",
-            "Items that leaders in this process have deleted for their time to live."),
+            "Items that time to live has deleted. CloudWatch: TimeToLiveDeletedItemCount."),
     EXPIRED_ITEMS(
             GAUGE,
             "stator_expired_items{account,table}",
-            "Items whose time to live has passed and that are still there."),
+            "Items that have expired and are not deleted yet."),
     EXPIRED_ITEMS_AGE_SECONDS(
             GAUGE,
             "stator_expired_items_age_seconds{account,table}",
-            "For how long the first of the remaining expired items has been expired."),
+            "How long the oldest of the expired items has waited for its deletion."),
     INDEX_LAG_SECONDS(
             GAUGE,
             "stator_index_lag_seconds{account,table,index}",
-            "A global secondary index has all changes that are older than this."),
+            "How far a global secondary index is behind its table. It has all changes that are older than this."),
     INDEX_LAG_BYTES(
             GAUGE,
             "stator_index_lag_bytes{account,table,index}",
-            "Changes of the table that a global secondary index has not taken yet."),
+            "The size of the changes that a global secondary index has not applied yet."),
     INDEX_REPAIRS(
             GAUGE,
             "stator_index_repairs{account,table,index}",
-            "Partitions that repair a global secondary index from their items."),
+            "Partitions that are repairing a global secondary index from their items. Meanwhile the index may lack changes of any age."),
     PARTITION_TIMESTAMPS_AHEAD_SECONDS(
             GAUGE,
             "stator_partition_timestamps_ahead_seconds{node,group,account,table}",
-            "How far timestamps of a partition are ahead of its leader's clock."),
+            "How far the timestamps of a partition are ahead of its leader's clock, if by more than 10 s. The label group is the partition's number."),
 
     // ---- Replication
 
     REPLICAS(GAUGE, "stator_replicas{node}", "Replicas of partitions on a node."),
-    GROUPS_LED(
-            GAUGE,
-            "stator_groups_led{node}",
-            "Replication groups that a node leads, with a lease."),
+    GROUPS_LED(GAUGE, "stator_groups_led{node}", "Partitions that a node leads."),
     REPLICAS_STOPPED(
             GAUGE,
             "stator_replicas_stopped{node}",
-            "Replicas that cannot go on by themselves; the log says why."),
+            "Replicas that have stopped after an error. The node's log says why."),
     REPLICAS_INCOMPLETE(
             GAUGE,
             "stator_replicas_incomplete{node}",
-            "Replicas that a node lacks, or that wait for their items, are damaged or have stopped."),
+            "Replicas that are missing, damaged, stopped or still being copied, and log replicas."),
     REPLICAS_MISSING(
             GAUGE,
             "stator_replicas_missing{node}",
-            "Replicas that a node should have and has not."),
+            "Replicas that a node should have but does not."),
     REPLICAS_DAMAGED(
             GAUGE,
             "stator_replicas_damaged{node}",
@@ -175,75 +187,80 @@ public enum Metric {
     REPLICAS_LEADERLESS(
             GAUGE,
             "stator_replicas_leaderless{node}",
-            "Replicas whose group has no leader with a quorum, as far as their node hears."),
+            "Replicas on a node that see no leader of their partition."),
     QUORUM(
             GAUGE,
             "stator_quorum{node}",
-            "1 while the control plane answers a node, for which it needs a quorum."),
+            "1 while the control plane, which needs a quorum, answers a node. It follows a loss of nodes within 10 s."),
     NODES_UNHEARD(
-            GAUGE, "stator_nodes_unheard{node}", "Nodes of the cluster that a node does not hear."),
+            GAUGE,
+            "stator_nodes_unheard{node}",
+            "Nodes that this node has been unable to reach for 1.2 s or more."),
     SNAPSHOT_RECEIVED_BYTES(
             COUNTER,
             "stator_snapshot_received_bytes_total{node}",
-            "Keys and values that snapshots have brought to a node."),
+            "The data that a node has received to build replicas."),
     REPLICA_LAG_ENTRIES(
             GAUGE,
             "stator_replica_lag_entries{node,member}",
-            "Entries that a member lacks of the logs of the groups that a node leads."),
+            "Log entries that the node 'member' lacks, in the partitions that 'node' leads. At least 1 while the member is unreachable."),
     HOT_REPLICAS(
             GAUGE,
             "stator_hot_replicas{node,verdict}",
-            "Hot replicas on a node, by what follows for their partitions."),
+            "Hot replicas on a node. The verdict is split_for_heat, or hot_key or sequential if a split would not help."),
     MEMBERS_ABSENT(
             GAUGE,
             "stator_members_absent{node}",
-            "Members that are not heard, or have stand-ins, in the groups that a node leads."),
+            "Replicas that are unreachable or replaced by a log replica, in the partitions that a node leads."),
     LOG_REPLICAS(
             GAUGE,
             "stator_log_replicas{node}",
-            "Log replicas on a node, which stand in for members that are away."),
+            "Log replicas on a node. They store writes in place of replicas that are down."),
     GROUP_CHANGES(
             COUNTER,
             "stator_group_changes_total{node,change}",
-            "Changes of leaders and members in the groups that a node leads."),
+            "Changes in the partitions that a node leads: leader, storage_replica_added, storage_replica_removed, log_replica_added, log_replica_removed."),
     LOG_ENTRIES_KEPT(
-            GAUGE,
-            "stator_log_entries_kept{node}",
-            "Entries of the groups' logs that are not cut yet."),
+            GAUGE, "stator_log_entries_kept{node}", "Entries in the replication logs of a node."),
     LOG_ENTRIES_UNCOMMITTED(
             GAUGE,
             "stator_log_entries_uncommitted{node}",
-            "Entries of the groups' logs that a node does not know to be committed."),
+            "Entries in the replication logs that a node does not know to be committed yet."),
 
     // ---- The archive
 
     ARCHIVE_SPOOL_BYTES(
             GAUGE,
             "stator_archive_spool_bytes{node}",
-            "What waits in a node's spool for an upload."),
+            "The size of the changes that a node has yet to upload to the archive."),
     ARCHIVE_SPOOL_AGE_SECONDS(
             GAUGE,
             "stator_archive_spool_age_seconds{node}",
-            "For how long the oldest entry of a node's spool has waited."),
+            "How long the oldest change on a node has waited for its upload."),
     ARCHIVE_SPOOL_LOST_BYTES(
             COUNTER,
             "stator_archive_spool_lost_bytes_total{node}",
-            "What has given way to the bound of a node's spool."),
+            "Changes that were dropped before their upload, because they exceeded archiveSpool."),
     ARCHIVE_FAILING(
             GAUGE,
             "stator_archive_failing{node}",
-            "1 while the uploads or the archivist of a node fail."),
+            "1 while a node's uploads or its work on the archive fail."),
     ARCHIVE_LAG_SECONDS(
             GAUGE,
             "stator_archive_lag_seconds{node}",
-            "The age of the latest restorable time of the table that is furthest behind."),
+            "The age of the latest restorable time of the table that is furthest behind; NaN if no table has one. Only the node that maintains the archive reports it."),
     ARCHIVE_STORED_BYTES(
-            GAUGE, "stator_archive_stored_bytes{node}", "The size of the archive's layers."),
-    ARCHIVE_GAPS(GAUGE, "stator_archive_gaps{node}", "Gaps in the windows of all tables."),
+            GAUGE,
+            "stator_archive_stored_bytes{node}",
+            "The size of the archive's data files. Only the node that maintains the archive reports it."),
+    ARCHIVE_GAPS(
+            GAUGE,
+            "stator_archive_gaps{node}",
+            "Gaps in the recovery windows of all tables. Only the node that maintains the archive reports it."),
     ARCHIVE_OPEN_FINDINGS(
             GAUGE,
             "stator_archive_open_findings{node}",
-            "Findings in the archive that are still open."),
+            "Unresolved problems that were found in the archive. Only the node that maintains the archive reports it."),
     ARCHIVE_LOST_BACKUPS(
             GAUGE,
             "stator_archive_lost_backups{node}",
@@ -251,13 +268,15 @@ public enum Metric {
     ARCHIVE_LOST_WINDOWS(
             GAUGE,
             "stator_archive_lost_windows{node}",
-            "Tables of the cluster whose windows have lost moments."),
+            "Tables whose recovery windows have lost restore points."),
     ARCHIVE_REQUESTS(
-            COUNTER, "stator_archive_requests_total{kind}", "Requests to the object store."),
+            COUNTER,
+            "stator_archive_requests_total{kind}",
+            "Requests to the archive's object store: create, read, list, delete."),
     ARCHIVE_FAILED_REQUESTS(
             COUNTER,
             "stator_archive_failed_requests_total",
-            "Requests that the object store has refused or not answered."),
+            "Requests that the object store rejected or did not answer."),
     ARCHIVE_WRITTEN_BYTES(
             COUNTER, "stator_archive_written_bytes_total", "Bytes written to the object store."),
     ARCHIVE_READ_BYTES(
@@ -268,26 +287,26 @@ public enum Metric {
     SCRUB_AGE_SECONDS(
             GAUGE,
             "stator_scrub_age_seconds{node}",
-            "The age of the oldest verification among the partitions of a node."),
+            "The longest time since the scrub verified a partition of a node."),
     SCRUB_OVERDUE_PARTITIONS(
             GAUGE,
             "stator_scrub_overdue_partitions{node}",
-            "Partitions of a node that were not verified for two periods."),
+            "Partitions of a node that were not verified for twice the scrubPeriod."),
     SCRUB_FINDINGS(
             GAUGE,
             "stator_scrub_findings{node,kind}",
-            "Findings of the scrub in the partitions of a node, by kind."),
+            "Differences that the scrub found in the partitions of a node. Every replica counts them."),
     SCRUB_DAMAGED_FILES(
             GAUGE,
             "stator_scrub_damaged_files{node}",
-            "Files of a node that have failed their last check."),
+            "Files of a node that failed their last checksum test."),
 
     // ---- Storage
 
     DISK_FREE_BYTES(
             GAUGE,
             "stator_disk_free_bytes{node}",
-            "What a node may still write to the disk of its data directory."),
+            "The free space on the disk of a node's data directory."),
     DISK_SIZE_BYTES(
             GAUGE,
             "stator_disk_size_bytes{node}",
@@ -295,12 +314,12 @@ public enum Metric {
     DISK_FULL(
             GAUGE,
             "stator_disk_full{node}",
-            "1 while a node refuses writes for lack of disk space."),
-    STORE_BYTES(GAUGE, "stator_store_bytes{node}", "The table files of the store."),
+            "1 while a node rejects writes because its disk is full."),
+    STORE_BYTES(GAUGE, "stator_store_bytes{node}", "The size of the data files of a node's store."),
     STORE_BLOCK_CACHE_BYTES(
             GAUGE,
             "stator_store_block_cache_bytes{node}",
-            "What the block cache of the store holds."),
+            "The memory that the store's block cache uses."),
     STORE_GETS(
             COUNTER,
             "stator_store_gets_total{node}",
@@ -308,58 +327,60 @@ public enum Metric {
     STORE_GET_CACHE_HITS(
             COUNTER,
             "stator_store_get_cache_hits_total{node}",
-            "Gets that the memtables and the block cache have answered."),
+            "Reads of single items that were served from memory."),
     STORE_GET_READ_BYTES(
             COUNTER,
             "stator_store_get_read_bytes_total{node}",
-            "What gets have read from the files of the store."),
+            "Bytes that reads of single items have read from files."),
     STORE_STALL_SECONDS(
             COUNTER,
             "stator_store_stall_seconds_total{node}",
-            "For how long writes to the store have waited for flushes and compactions."),
+            "The time that writes to the store have waited for flushes and compactions."),
     STORE_PENDING_COMPACTION_BYTES(
             GAUGE,
             "stator_store_pending_compaction_bytes{node}",
-            "What compactions have to write until all levels of the store have their size."),
+            "The data that compactions have yet to write."),
     STORE_LEVEL0_FILES(
             GAUGE,
             "stator_store_level0_files{node}",
-            "Files of level 0; writes are slowed down from 20 on."),
+            "The newest files of the store, which every read consults. From 20 on, writes are slowed down."),
     CHANGE_LOG_BYTES(
             GAUGE,
             "stator_change_log_bytes{node}",
-            "What a node keeps on disk of the changes of its partitions."),
-    CHANGE_LOG_FILES(GAUGE, "stator_change_log_files{node}", "Files of the change log."),
+            "The disk space that stream records use on a node."),
+    CHANGE_LOG_FILES(GAUGE, "stator_change_log_files{node}", "Files of stream records on a node."),
     CHANGE_LOG_AGE_SECONDS(
             GAUGE,
             "stator_change_log_age_seconds{node}",
-            "The age of the oldest change that is kept; 0 where there is none."),
+            "The age of the oldest stream record on a node; 0 if there is none."),
     CHANGE_LOG_FILES_OVER_BUDGET(
             GAUGE,
             "stator_change_log_files_over_budget{node}",
-            "Files of the change log that were deleted before their time, since the node was started."),
+            "Files of stream records that were deleted early for lack of space, since the node started."),
     BACKLOG_BYTES(
-            GAUGE, "stator_backlog_bytes{node}", "What a node keeps on disk for members that lag."),
+            GAUGE,
+            "stator_backlog_bytes{node}",
+            "The disk space of log entries that a node keeps for lagging replicas and indexes, for up to an hour."),
 
     // ---- Nodes and their connections
 
     NODE_RUNNING(
             GAUGE,
             "stator_node_running{node}",
-            "1 for a node that takes part; 0 for one that has stopped, or whose directory is lost."),
+            "1 for a running node; 0 for one that has stopped or lost its data directory."),
     NODE_LOAD(
             GAUGE,
             "stator_node_load{node}",
-            "The part of the last seconds in which a node's shards have worked, from 0 to 1."),
+            "The share of about the last 10 s in which a node's shards were busy, from 0 to 1."),
     NODE_PLACE(
             GAUGE,
             "stator_node_place{node,member,zone,rack}",
-            "1 for a node, with its name in stator admin, its zone and its rack."),
+            "1 for each node, with its zone and rack. The label member is its name in stator admin."),
     NODE_ROLE(GAUGE, "stator_node_role{node,role}", "1 for each role that a node has."),
     FEATURE_LEVEL(
             GAUGE,
             "stator_feature_level{node}",
-            "The feature level of the cluster that a node knows to be in force."),
+            "The cluster's feature level, as a node knows it."),
     ALARM(GAUGE, "stator_alarm{alarm,severity,subject,page}", "1 for each alarm that fires."),
     WALL_CLOCK_OFFSET_SECONDS(
             GAUGE,
@@ -368,34 +389,34 @@ public enum Metric {
     RPC_CONNECTIONS(
             GAUGE,
             "stator_rpc_connections{tls}",
-            "Connections over which other nodes send messages to this one."),
+            "Incoming connections from other nodes, with and without TLS."),
     RPC_REFUSED(
             COUNTER,
             "stator_rpc_refused_total",
-            "Connections whose other end did not prove to be the node it was to be."),
+            "Connections between nodes that were rejected because the peer did not prove its name."),
     RPC_CERTIFICATE_DAYS_LEFT(
             GAUGE,
             "stator_rpc_certificate_days_left",
-            "Until the certificate of this node, or its authority, ends."),
+            "Days until this node's certificate or its authority expires."),
     TLS_CERTIFICATE_DAYS_LEFT(
             GAUGE,
             "stator_tls_certificate_days_left",
-            "Until the certificate that clients are offered ends."),
-    MEMORY_BUDGET_BYTES(GAUGE, "stator_memory_budget_bytes", "What the process may have resident."),
+            "Days until the certificate for clients expires."),
+    MEMORY_BUDGET_BYTES(GAUGE, "stator_memory_budget_bytes", "The memory budget of the process."),
 
     // ---- The JVM, under the names of Prometheus's client library for Java
 
     JVM_MEMORY_USED_BYTES(GAUGE, "jvm_memory_used_bytes{area}", "Memory in use."),
-    JVM_MEMORY_COMMITTED_BYTES(GAUGE, "jvm_memory_committed_bytes{area}", "Memory taken."),
+    JVM_MEMORY_COMMITTED_BYTES(
+            GAUGE, "jvm_memory_committed_bytes{area}", "Memory that the JVM has committed."),
     JVM_MEMORY_MAX_BYTES(
-            GAUGE, "jvm_memory_max_bytes{area}", "Memory at most; -1 without a bound."),
+            GAUGE, "jvm_memory_max_bytes{area}", "The JVM's memory limit; -1 if there is none."),
     JVM_GC_COLLECTION_SECONDS(
             SUMMARY,
             "jvm_gc_collection_seconds{gc}",
             "Garbage collections, and the time that they took."),
     JVM_THREADS_CURRENT(GAUGE, "jvm_threads_current", "Threads."),
-    PROCESS_CPU_SECONDS(
-            COUNTER, "process_cpu_seconds_total", "Processor time, of the system's calls too."),
+    PROCESS_CPU_SECONDS(COUNTER, "process_cpu_seconds_total", "Processor time, user and system."),
     PROCESS_OPEN_FDS(GAUGE, "process_open_fds", "Open files and sockets.");
 
     public enum Type {

@@ -68,7 +68,7 @@ class AlarmWebhookTest {
                 .containsExactly(
                         "[]",
                         "[{'labels':{'alertname':'DiskLow','severity':'warning','node':'alpha','subject':'beta'},"
-                                + "'annotations':{'summary':'low','page':'docs/operate/alarms.md#disklow'},"
+                                + "'annotations':{'summary':'low','page':'docs/reference/alarms.md#disklow'},"
                                 + "'startsAt':'1970-01-01T00:00:01Z','endsAt':'1970-01-01T00:04:02Z'}]");
         webhook.look(32_000);
         assertThat(posts.getLast()).contains("'endsAt':'1970-01-01T00:04:32Z'");

@@ -87,7 +87,7 @@ class AvailabilityTest {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> {
                         assertThat(administer(server, "ListAlarms", "{}"))
-                                .contains("docs/operate/alarms.md#historynotwritten");
+                                .contains("docs/reference/alarms.md#historynotwritten");
                         assertThat(describe(server, "{}")).containsPattern(counts(1, 0));
                     });
         }

@@ -24,20 +24,25 @@ final class AcceptLossQuestion extends Question {
                     .auxiliaryTypes(String.class)
                     .arity("0..*")
                     .paramLabel("LOSS")
-                    .description("Give up this one: its identifier in the list, or a backup's ARN.")
+                    .description(
+                            "The loss to give up: its identifier in the list, or the ARN of a backup.")
                     .build();
     private final OptionSpec all =
             OptionSpec.builder("--all")
                     .type(boolean.class)
                     .defaultValue("false")
-                    .description("Give up all that is lost.")
+                    .description("Give up everything that is lost.")
                     .build();
 
     AcceptLossQuestion(Terminal terminal) {
         super(
                 terminal,
                 "accept-loss",
-                "Gives up lost backups and moments for good. Without arguments it only lists them, and exits with 1 if there are any.");
+                "Lists lost backups and restore points, or gives them up.",
+                "Without arguments it only lists the losses. A loss that you give up cannot be restored afterwards, and no longer raises an alarm.");
+        exitCodes(
+                "Nothing is lost, or the losses that you named are given up.",
+                "Losses remain, or the command failed.");
         spec().addPositional(named).addOption(all);
     }
 

@@ -13,7 +13,11 @@ final class AlarmsQuestion extends Question {
         super(
                 terminal,
                 "alarms",
-                "Lists the alarms of all nodes, also without a quorum. Exits with 0 only if every node says that none fires.");
+                "Lists the alarms of all nodes.",
+                "It works without a quorum. It also lists the alarms that have ended since each node started. docs/reference/alarms.md says what to do about each.");
+        exitCodes(
+                "Every node answers, and no alarm fires.",
+                "An alarm fires, or a node does not answer.");
     }
 
     @Override

@@ -24,7 +24,8 @@ final class ArchiveQuestions {
             super(
                     terminal,
                     "archive",
-                    "Shows the archive: each table's window and gaps, each node's spool, the findings, and what is lost.");
+                    "Shows the archive, and the recovery window of each table.",
+                    "It also shows gaps in the recovery windows, the changes that each node has yet to upload, damage that was found, and lost backups.");
         }
 
         @Override
@@ -39,13 +40,14 @@ final class ArchiveQuestions {
                         "--cancel",
                         Long.class,
                         "JOB",
-                        "Cancel this job. The table that it fills is deleted.");
+                        "Cancel this job. A table that it was loading is deleted.");
 
         Jobs(Terminal terminal) {
             super(
                     terminal,
                     "jobs",
-                    "Lists the jobs, such as restores: their progress, why they wait, and how they ended.");
+                    "Lists restores, exports and imports, or cancels one.",
+                    "Each job is shown with its progress, the reason why it waits, or its result.");
             spec().addOption(cancel);
         }
 
@@ -72,7 +74,8 @@ final class ArchiveQuestions {
                         .type(String.class)
                         .required(true)
                         .paramLabel("TIME")
-                        .description("The moment: 2026-12-24T18:30:00Z, or seconds since 1970.")
+                        .description(
+                                "The point in time: 2026-12-24T18:30:00Z, or seconds since 1970.")
                         .build();
         private final OptionSpec target =
                 OptionSpec.builder("--as")
@@ -87,16 +90,17 @@ final class ArchiveQuestions {
                         String.class,
                         "ID",
                         "The account of both tables. Default: that of the access key.");
-        private final OptionSpec wait =
-                Flags.flag(
-                        "--wait",
-                        "Wait for the job's end. Exit with 0 only if the table is restored.");
+        private final OptionSpec wait = Flags.flag("--wait", "Wait until the restore has ended.");
 
         Restore(Terminal terminal) {
             super(
                     terminal,
                     "restore",
-                    "Restores an archived table as a new one, with or without point-in-time recovery.");
+                    "Restores a table to a point in time, as a new table.",
+                    "It works for any table in the archive, including deleted tables and those without point-in-time recovery.");
+            exitCodes(
+                    "The restore has started. With --wait: the table is restored.",
+                    "The restore was refused, or has failed.");
             spec().addPositional(table)
                     .addOption(time)
                     .addOption(target)

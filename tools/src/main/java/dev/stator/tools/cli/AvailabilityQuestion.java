@@ -37,13 +37,13 @@ final class AvailabilityQuestion extends Question {
                     .arity("0..1")
                     .paramLabel("NAME")
                     .description(
-                            "Only this table, or this application, or this target of canaries.")
+                            "Show only this table. With --measure: this application, or this target of a canary.")
                     .build();
     private final OptionSpec since =
             option("--since", "TIME", AvailabilityQuestion::moment)
                     .defaultValue("1h")
                     .description(
-                            "So long ago, as 90m, 12h or 30d, or a time such as 2026-12-24T18:30:00Z. Default: 1h.")
+                            "The start: a time ago, such as 90m, 12h or 30d, or a time such as 2026-12-24T18:30:00Z.")
                     .build();
     private final OptionSpec until =
             option("--until", "TIME", AvailabilityQuestion::moment)
@@ -52,21 +52,18 @@ final class AvailabilityQuestion extends Question {
     private final OptionSpec step =
             option("--step", "DURATION", AvailabilityQuestion::seconds)
                     .description(
-                            "The time of a row: a multiple of 5m, or from 1s within the last two hours. Default: 5m for up to a day.")
+                            "The period of one row: a multiple of 5m, or 1s and more within the last two hours. At most 2,000 rows are allowed. Default: 5m for up to a day.")
                     .build();
     private final OptionSpec measure =
             option("--measure", "WHO", AvailabilityQuestion::checkedMeasure)
                     .defaultValue("server")
-                    .description(
-                            "Who has measured: server, canary or application. Default: server.")
+                    .description("Whose measurements to show: server, canary or application.")
                     .build();
     private final OptionSpec account =
-            option("--account", "ID", text -> text)
-                    .description("Only those of this account.")
-                    .build();
+            option("--account", "ID", text -> text).description("Show only this account.").build();
     private final OptionSpec node =
             option("--node", "NODE", text -> text)
-                    .description("Only what this node has recorded.")
+                    .description("Show only what this node has recorded.")
                     .build();
     private final OptionSpec top =
             OptionSpec.builder("--top")
@@ -74,14 +71,16 @@ final class AvailabilityQuestion extends Question {
                     .paramLabel("N")
                     .defaultValue("20")
                     .description(
-                            "List so many tables, those with most failures first. Default: 20.")
+                            "List this many tables, 1,000 at most. Those with the most failures come first.")
                     .build();
 
     AvailabilityQuestion(Terminal terminal) {
         super(
                 terminal,
                 "availability",
-                "Shows how many requests succeeded, and when nodes gave no answer. It needs no quorum.");
+                "Shows how many requests succeeded, and when nodes did not answer.",
+                "It works without a quorum. The objective is 99.99 percent. A request has failed if it got status 500 or 503, or if its client hung up before the response. Throttled requests and other errors with status 400 count as successes. Each retry of an SDK counts as a request.",
+                "Time in which no router was ready also counts against the objective. The counts of a node that is down are missing until it returns.");
         spec().addPositional(name)
                 .addOption(since)
                 .addOption(until)

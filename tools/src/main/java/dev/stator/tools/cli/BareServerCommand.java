@@ -18,14 +18,14 @@ final class BareServerCommand implements Callable<Integer> {
                     .type(Integer.class)
                     .paramLabel("PORT")
                     .defaultValue("0")
-                    .description("Listen on this port; 0, the default, takes any free one.")
+                    .description("Listen on this port; 0 takes any free one.")
                     .build();
     private final OptionSpec logDir =
             Flags.option(
                     "--log-dir",
                     Path.class,
                     "DIR",
-                    "Answer a write once two of three files here have it, synced. Nothing is left of them.");
+                    "Acknowledge a write once it is synced to two of three temporary files in this directory.");
 
     BareServerCommand(PrintStream out) {
         this.out = out;
@@ -39,10 +39,8 @@ final class BareServerCommand implements Callable<Integer> {
                         .addOption(port)
                         .addOption(logDir);
         spec.usageMessage()
-                .header("Runs a server that answers and does nothing else, to compare with.", "")
                 .description(
-                        "One event loop of Netty that reads a request and answers with the bytes that the load of"
-                                + " 'stator bench' expects. Ctrl-C stops it.");
+                        "One Netty event loop reads each request, and returns the response that 'stator bench' expects. Ctrl-C stops it.");
         return spec;
     }
 

@@ -42,7 +42,7 @@ final class BenchCommand implements Callable<Integer> {
     private final SigningOptions signing;
 
     private final OptionSpec endpoint =
-            option("--endpoint", "URL", "Where to send requests.", DEFAULT_ENDPOINT);
+            option("--endpoint", "URL", "The endpoint to send requests to.", DEFAULT_ENDPOINT);
     private final OptionSpec compare =
             OptionSpec.builder("--compare")
                     .type(String[].class)
@@ -50,15 +50,13 @@ final class BenchCommand implements Callable<Integer> {
                     .arity("1..*")
                     .paramLabel("NAME=URL")
                     .description(
-                            "Instead of --endpoint: measure these in turn, and print the ratios of the first to each of"
-                                    + " the others.")
+                            "Measure these endpoints in turn, instead of --endpoint, and print the ratio of the first to each of the others.")
                     .build();
     private final OptionSpec workload =
             option(
                     "--workload",
                     "NAMES",
-                    "One or several of a, b, c (those of YCSB), write, get, get-eventual, update,"
-                            + " query, transact, write-indexed, separated by commas.",
+                    "The workloads, separated by commas: a, b, c (those of YCSB), write, get, get-eventual, update, query, transact (two puts; conflicts count as errors), write-indexed (with a global index and a stream).",
                     "a");
     private final OptionSpec connections =
             number("--connections", "Connections to each endpoint.", "32");
@@ -68,43 +66,43 @@ final class BenchCommand implements Callable<Integer> {
                     .type(Double.class)
                     .paramLabel("N")
                     .description(
-                            "Open loop: this many requests a second, each timed from when it was due. Default:"
-                                    + " closed loop, each connection sends when it has an answer.")
+                            "Send this many requests per second, and time each from when it was due. Default: each connection sends its next request when it has a response.")
                     .build();
     private final OptionSpec keys =
             option(
                     "--keys",
                     "N[,N...]",
-                    "Items in the table, which is filled first. Several numbers: a table for each,"
-                            + " measured in turn, with the ratios of the first to the others.",
+                    "The number of items to load first. Several numbers give one table each, and these are measured in turn.",
                     "10000");
-    private final OptionSpec itemBytes = number("--item-bytes", "Size of an item.", "900");
+    private final OptionSpec itemBytes =
+            number("--item-bytes", "The size of an item, from 32 to 100000.", "900");
     private final OptionSpec values =
             option(
                     "--values",
                     "KIND",
-                    "What items hold: words, which compress as JSON does, or random.",
+                    "The content of items: words, which compress as JSON does, or random.",
                     "words");
     private final OptionSpec distribution =
             option("--distribution", "KIND", "How keys are chosen: uniform or zipfian.", "uniform");
-    private final OptionSpec warmUp = number("--warm-up", "Seconds before each measurement.", "5");
+    private final OptionSpec warmUp =
+            number("--warm-up", "Seconds of warm-up before each measurement.", "5");
     private final OptionSpec duration = number("--duration", "Seconds of each measurement.", "10");
     private final OptionSpec rounds =
             number("--rounds", "Measurements of each endpoint and workload.", "1");
     private final OptionSpec table =
-            option("--table", "PREFIX", "What the names of the tables begin with.", "stator-bench");
+            option("--table", "PREFIX", "The prefix of the table names.", "stator-bench");
     private final OptionSpec keep =
             OptionSpec.builder("--keep")
                     .type(boolean.class)
                     .defaultValue("false")
                     .description(
-                            "Use tables that are there, finish filling them, and do not delete them.")
+                            "Reuse existing tables, continue an interrupted load, and do not delete the tables.")
                     .build();
     private final OptionSpec json =
             OptionSpec.builder("--json")
                     .type(Path.class)
                     .paramLabel("FILE")
-                    .description("Write the result there, for programs.")
+                    .description("Also write the result to this file, as JSON.")
                     .build();
     private final OptionSpec timeout =
             number("--timeout", "Seconds after which a request fails.", "10");
@@ -113,14 +111,14 @@ final class BenchCommand implements Callable<Integer> {
             OptionSpec.builder("--access-key")
                     .type(String.class)
                     .paramLabel("ID")
-                    .description("Sign with this key, and not as --profile says.")
+                    .description("Sign with this access key, instead of a profile.")
                     .build();
     private final OptionSpec secret =
             OptionSpec.builder("--secret")
                     .type(String.class)
                     .paramLabel("SECRET")
                     .description(
-                            "Secret of the key. Other users of this machine can see it. Default: any.")
+                            "The secret of that key. Other users of this machine can see it. Default: any.")
                     .build();
 
     BenchCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -136,7 +134,7 @@ final class BenchCommand implements Callable<Integer> {
         return OptionSpec.builder(name)
                 .type(String.class)
                 .paramLabel(label)
-                .description(description + " Default: " + defaultValue + ".")
+                .description(description)
                 .defaultValue(defaultValue)
                 .build();
     }
@@ -145,7 +143,7 @@ final class BenchCommand implements Callable<Integer> {
         return OptionSpec.builder(name)
                 .type(Integer.class)
                 .paramLabel("N")
-                .description(description + " Default: " + defaultValue + ".")
+                .description(description)
                 .defaultValue(defaultValue)
                 .build();
     }
@@ -176,26 +174,21 @@ final class BenchCommand implements Callable<Integer> {
                 .forEach(spec::addOption);
         signing.addTo(spec);
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Measures any endpoint of the DynamoDB API under load.", "")
                 .description(
-                        "Makes tables, fills them by BatchWriteItem, sends signed requests, and deletes the"
-                                + " tables. Answers are checked: an item that is not found is an error, by type.")
+                        "It creates tables, loads them with BatchWriteItem, runs the workloads, and deletes the tables. Responses are checked, so an item that is not found counts as an error.",
+                        "For a server on the same machine, it also shows the processor time. A Java server is marked 'not warm' while its JIT compilers take more than 5 percent of that time: raise --warm-up.",
+                        ServerOptions.PROXIES)
                 .footer(
-                        "",
-                        "Processor time of the server is shown where it is a",
-                        "process of this machine that this user may look into.",
-                        "A Java server is not warm while its compilers take over 5%% of that time.",
-                        "",
                         "Examples:",
                         "  stator bench --workload write,get",
                         "  stator bench --workload a --rate 500 --distribution zipfian",
                         "  stator bench --workload get,write --keys 10000000,10000 --item-bytes 120 --keep",
                         "  stator bench --compare mine=http://127.0.0.1:8000 theirs=http://127.0.0.1:8001 \\",
-                        "      --workload write,get,update --rounds 3 --json result.json",
-                        "",
-                        "Exit codes: 0 done, 1 could not run or every request of a workload failed, 2 wrong flags.",
-                        "");
+                        "      --workload write,get,update --rounds 3 --json result.json")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "The measurement has finished.",
+                                "It could not run, or every request of a workload failed."));
         return spec;
     }
 

@@ -34,21 +34,21 @@ final class CanaryCommand implements Callable<Integer> {
                     .paramLabel("N")
                     .defaultValue("10")
                     .description(
-                            "Rounds through each endpoint. With 0, run until stopped and report each minute. Default: 10.")
+                            "The number of rounds through each endpoint. With 0, run until stopped, and report each minute.")
                     .build();
     private final OptionSpec interval =
             OptionSpec.builder("--interval")
                     .type(double.class)
                     .paramLabel("SECONDS")
                     .defaultValue("1")
-                    .description("From the start of a round to that of the next. Default: 1.")
+                    .description("The time from the start of one round to the start of the next.")
                     .build();
     private final OptionSpec table =
             Flags.option(
                     "--table",
                     String.class,
                     "NAME",
-                    "Use this table, create it if need be, and keep it. Default: a new table, which is deleted at the end.");
+                    "Use this table, create it if it is missing, and keep it. Default: a new table, which is deleted at the end.");
     private final OptionSpec json = Flags.flag("--json", "Print each report as one line of JSON.");
 
     CanaryCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -63,18 +63,17 @@ final class CanaryCommand implements Callable<Integer> {
         server.addTo(spec);
         spec.addOption(rounds).addOption(interval).addOption(table).addOption(json);
         spec.usageMessage()
-                .sortOptions(false)
-                .header(
-                        "Calls every kind of operation through each endpoint, checks the answers, and reports success and latency.",
-                        "")
+                .description(
+                        "Run it where your applications run. Each round opens a new connection, and calls the operations for items, batches, transactions, PartiQL, an index and a stream. A call fails on an error, a wrong result, or no response within 5 s, and is not retried.",
+                        ServerOptions.PROXIES)
                 .footer(
-                        "",
                         "Examples:",
                         "  stator canary --endpoint http://10.0.0.1:8000,http://10.0.0.2:8000,http://10.0.0.3:8000",
-                        "  stator canary --rounds 0 --table canary --json",
-                        "",
-                        "Exit codes: 0 every call passed, 1 one failed or there was no table, 2 wrong flags.",
-                        "");
+                        "  stator canary --rounds 0 --table canary --json")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "Every call passed.",
+                                "A call failed, or the table could not be created."));
         return spec;
     }
 

@@ -20,8 +20,7 @@ final class ClusterDirectory {
                     "--dir",
                     Path.class,
                     "DIR",
-                    "An empty directory for data and logs, which stay there. By default a temporary"
-                            + " one, which stays if something is found.");
+                    "An empty directory for data and logs, which are kept. Default: a temporary directory, which is deleted if the run passes.");
 
     OptionSpec option() {
         return option;

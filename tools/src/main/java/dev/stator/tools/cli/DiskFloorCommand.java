@@ -19,21 +19,22 @@ final class DiskFloorCommand implements Callable<Integer> {
                     .type(Path.class)
                     .paramLabel("DIR")
                     .defaultValue(".")
-                    .description("Write a temporary file here. Default: the current directory.")
+                    .description(
+                            "Write a temporary file in this directory. Default: the current directory.")
                     .build();
     private final OptionSpec size =
             OptionSpec.builder("--size")
                     .type(Integer.class)
                     .paramLabel("BYTES")
                     .defaultValue("4096")
-                    .description("Of each append. Default: 4096.")
+                    .description("The size of each append.")
                     .build();
     private final OptionSpec duration =
             OptionSpec.builder("--duration")
                     .type(Integer.class)
                     .paramLabel("N")
                     .defaultValue("5")
-                    .description("Seconds. Default: 5.")
+                    .description("How many seconds to measure.")
                     .build();
 
     private final OptionSpec watch =
@@ -42,7 +43,7 @@ final class DiskFloorCommand implements Callable<Integer> {
                     .arity("0")
                     .defaultValue("false")
                     .description(
-                            "Keep one processor busy with the clock meanwhile, and tell how long it stood still.")
+                            "Also keep one processor busy, and report how long the machine paused it.")
                     .build();
 
     DiskFloorCommand(PrintStream out) {
@@ -58,7 +59,9 @@ final class DiskFloorCommand implements Callable<Integer> {
                         .addOption(size)
                         .addOption(duration)
                         .addOption(watch);
-        spec.usageMessage().header("Tells how often a second a disk makes an append durable.", "");
+        spec.usageMessage()
+                .description(
+                        "It appends to a file, and syncs after each append. No write of Stator on this disk is faster than one such sync.");
         return spec;
     }
 

@@ -28,41 +28,42 @@ final class ExportCommand implements Callable<Integer> {
                     .type(String.class)
                     .required(true)
                     .paramLabel("NAME")
-                    .description("The table.")
+                    .description("The table to export.")
                     .build();
     private final OptionSpec output =
             OptionSpec.builder("--output", "-o")
                     .type(Path.class)
                     .paramLabel("FILE")
                     .description(
-                            "Where to; packed if it ends in .gz. With --format service a folder. Default: the standard"
-                                    + " output.")
+                            "The file to write, or the folder with --format service. A name that ends in .gz is compressed. Default: the standard output.")
                     .build();
     private final OptionSpec format =
             Flags.option(
                     "--format",
                     String.class,
                     "NAME",
-                    "jsonl, csv, tsv, or service for the folder that the service's export makes. Default: by the"
-                            + " name of the file, else jsonl.");
+                    "jsonl (DynamoDB JSON), csv, tsv, or service for the folder layout of DynamoDB's export to S3. Default: from the file's name, else jsonl.");
     private final OptionSpec consistent =
-            Flags.flag("--consistent", "Read all that was written before; costs twice as much.");
+            Flags.flag(
+                    "--consistent",
+                    "Use strongly consistent reads, which consume twice the capacity.");
     private final OptionSpec rate =
             Flags.option(
                     "--rate",
                     Double.class,
                     "N",
-                    "Read units a second at most. Default: what the server gives.");
+                    "Use at most this many read capacity units per second. Default: no limit.");
     private final OptionSpec connections =
             OptionSpec.builder("--connections")
                     .type(Integer.class)
                     .paramLabel("N")
                     .defaultValue("8")
-                    .description("Read so many segments at once. Default: 8.")
+                    .description("The number of segments that are scanned in parallel.")
                     .build();
 
     private final OptionSpec restart =
-            Flags.flag("--restart", "Begin anew, even if an interrupted export could go on.");
+            Flags.flag(
+                    "--restart", "Start over, and ignore the progress of an interrupted export.");
 
     ExportCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.out = out;
@@ -77,20 +78,17 @@ final class ExportCommand implements Callable<Integer> {
                 .forEach(spec::addOption);
         server.addTo(spec);
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Writes the items of a table of any server of the API to a file.", "")
+                .description(
+                        "The export is a parallel Scan, not a snapshot: it may or may not include what is written meanwhile. 'stator import' reads every format back with the same values and types. CSV is limited to 16,000 attribute names.",
+                        "After an interruption, run the same command again within 12 hours to continue. Until the export ends, its items are in a .part file beside the output.",
+                        ServerOptions.RETRIES,
+                        ServerOptions.PROXIES)
                 .footer(
-                        "",
-                        "Every format holds every value: 'stator import' makes the same table of it. What is written",
-                        "to the table meanwhile may be in it or not. The same command goes on with an export to a",
-                        "file or folder that was interrupted.",
-                        "",
                         "Examples:",
                         "  stator export --table people --output people.csv",
-                        "  stator export --table orders --format service --output backup",
-                        "",
-                        "Exit codes: 0 all items are there, 1 it could not go on, 2 wrong flags.",
-                        "");
+                        "  stator export --table orders --format service --output backup")
+                .exitCodeList(
+                        ExitCodes.of("All items were written.", "The export could not finish."));
         return spec;
     }
 

@@ -20,20 +20,31 @@ final class FuzzCommand implements Callable<Integer> {
     private final PrintStream out;
     private final PrintStream err;
     private final OptionSpec endpoint =
-            option("--endpoint", URI.class, "URL", "http://localhost:8000", "The server.");
+            option(
+                    "--endpoint",
+                    URI.class,
+                    "URL",
+                    "http://localhost:8000",
+                    "The endpoint to send requests to.");
     private final OptionSpec seed =
-            option("--seed", Long.class, "N", "1", "All cases follow from it and their number.");
-    private final OptionSpec from = option("--from", Long.class, "N", "0", "The first case.");
+            option(
+                    "--seed",
+                    Long.class,
+                    "N",
+                    "1",
+                    "The seed. It and a case's number determine that case.");
+    private final OptionSpec from =
+            option("--from", Long.class, "N", "0", "The number of the first case.");
     private final OptionSpec cases =
-            option("--cases", Long.class, "N", "10000", "How many there are.");
+            option("--cases", Long.class, "N", "10000", "How many cases to run.");
     private final OptionSpec workers =
-            option("--workers", Integer.class, "N", "4", "Connections at a time.");
+            option("--workers", Integer.class, "N", "4", "The number of parallel connections.");
     private final OptionSpec accessKey =
-            option("--access-key", String.class, "ID", "any", "Signs the requests.");
+            option("--access-key", String.class, "ID", "any", "Sign with this access key.");
     private final OptionSpec secret =
-            option("--secret-key", String.class, "SECRET", "any", "Of the access key.");
+            option("--secret-key", String.class, "SECRET", "any", "The secret of that key.");
     private final OptionSpec region =
-            option("--region", String.class, "REGION", "us-east-1", "That is signed for.");
+            option("--region", String.class, "REGION", "us-east-1", "The region to sign for.");
 
     FuzzCommand(PrintStream out, PrintStream err) {
         this.out = out;
@@ -46,7 +57,7 @@ final class FuzzCommand implements Callable<Integer> {
                 .type(type)
                 .paramLabel(label)
                 .defaultValue(byDefault)
-                .description(description + " Default: " + byDefault + ".")
+                .description(description)
                 .build();
     }
 
@@ -64,12 +75,10 @@ final class FuzzCommand implements Callable<Integer> {
                         .addOption(secret)
                         .addOption(region);
         spec.usageMessage()
-                .header("Sends mutated requests of every operation, and checks the answers.", "")
                 .description(
-                        "Mutates valid requests of every operation: types, lengths, nesting, JSON, encodings, HTTP,"
-                                + " signatures. Reports answers with 500 that are repeated, hangs, answers that are malformed, and"
-                                + " items that a refused request has changed. It makes tables whose names begin with fuzz-,"
-                                + " changes them, and deletes them at the end: not for a server that anybody needs.");
+                        "It mutates types, lengths, nesting, JSON, encodings, HTTP and signatures. It reports repeated errors with status 500, hangs, malformed responses, and items that a rejected request has changed.",
+                        "It creates, changes and deletes tables whose names begin with fuzz-. Do not run it against a server that anyone depends on.")
+                .exitCodeList(ExitCodes.of("Nothing was found.", "A fault was found."));
         return spec;
     }
 

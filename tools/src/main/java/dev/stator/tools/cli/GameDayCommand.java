@@ -39,8 +39,7 @@ final class GameDayCommand implements Callable<Integer> {
                     .type(Path.class)
                     .paramLabel("FILE")
                     .defaultValue("gameday.html")
-                    .description(
-                            "The report, which is written anew after each scenario. Default: gameday.html.")
+                    .description("The HTML report, which is rewritten after each scenario.")
                     .build();
     private final OptionSpec hold =
             OptionSpec.builder("--hold")
@@ -48,7 +47,7 @@ final class GameDayCommand implements Callable<Integer> {
                     .paramLabel("SECONDS")
                     .defaultValue("15")
                     .description(
-                            "For how long each fault lasts at least, from 1 to 300. Default: 15.")
+                            "The least duration of each fault, from 1 to 300. Most alarms need 30 to 60 s to fire.")
                     .build();
     private final ClusterDirectory directory = new ClusterDirectory();
 
@@ -65,18 +64,12 @@ final class GameDayCommand implements Callable<Integer> {
                 .addOption(hold)
                 .addOption(directory.option());
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Runs named failures on a cluster of its own, and writes a report.", "")
                 .description(
-                        "Starts six nodes on this machine, at addresses of 127.0.0.0/8, and makes one fault after the"
-                                + " other while clients work. Measures what the clients see, and how long Stator takes to report"
-                                + " the fault and to recover. Checks that no acknowledged write is lost. All scenarios take"
-                                + " about six minutes. See docs/internals/verification.md for the objectives.",
-                        "")
-                .footer(
-                        "",
-                        "Exit codes: 0 all objectives are met, 1 one is missed or the run failed, 2 wrong flags.",
-                        "");
+                        "It starts six nodes on this machine, at addresses in 127.0.0.0/8, and injects one fault after another while clients send requests. It measures what the clients see, and how long Stator takes to report each fault and to recover. It checks that no acknowledged write is lost. All scenarios together take about six minutes.")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "All objectives were met.",
+                                "An objective was missed, or the run failed."));
         return spec;
     }
 

@@ -12,33 +12,35 @@ import picocli.CommandLine.Model.OptionSpec;
 /** {@code stator admin hot}. */
 final class HotQuestion extends Question {
     private final OptionSpec account =
-            option("--account", String.class, "ID", "Only the tables of this account.");
+            option("--account", String.class, "ID", "Show only the tables of this account.");
     private final OptionSpec table =
-            option("--table", String.class, "NAME", "Only this table and its indexes.");
+            option("--table", String.class, "NAME", "Show only this table and its indexes.");
     private final OptionSpec seconds =
             option(
                     "--seconds",
                     Integer.class,
                     "N",
-                    "How far back to look, from 10 to 60. Default: 60.");
+                    "How many seconds to look back, from 10 to 60. Default: 60.");
     private final OptionSpec limit =
             option(
                     "--limit",
                     Integer.class,
                     "N",
-                    "The most tables and indexes to show, up to 1000. Default: 100.");
+                    "Show at most this many tables and indexes, up to 1000. Default: 100.");
     private final OptionSpec keys =
             option(
                     "--keys",
                     Integer.class,
                     "N",
-                    "The most keys in each list, up to 25. Default: 10.");
+                    "Show at most this many keys in each list, up to 25. Default: 10.");
 
     HotQuestion(Terminal terminal) {
         super(
                 terminal,
                 "hot",
-                "Shows the busiest and the most throttled tables and keys of the last minute.");
+                "Shows the busiest and most throttled tables and keys of the last minute.",
+                "It works without a quorum. The column 'limit' names the limit that throttled: ProvisionedThroughput, KeyRangeThroughput, MaxOnDemandThroughput or AccountLimit.",
+                "Keys are counted only for tables and indexes with Contributor Insights enabled, 100 of them at a time. A key's traffic is its read units plus three times its write units. Counts are estimates, but a key with more than 5 percent of a table's traffic is always listed.");
         List.of(account, table, seconds, limit, keys).forEach(spec()::addOption);
     }
 

@@ -46,76 +46,84 @@ final class ImportCommand implements Callable<Integer> {
                     .required(true)
                     .paramLabel("FILE")
                     .description(
-                            "CSV, TSV, JSON, JSON Lines, Ion, answers of Scan, requests of batch-write-item, a NoSQL Workbench"
-                                    + " model, or the folder of an export or a dynamodump; packed by gzip or not.")
+                            "CSV, TSV, JSON, JSON Lines, Ion text, the output of a Scan, requests of batch-write-item, a NoSQL Workbench model, or the folder of a DynamoDB export or a dynamodump. Files may be compressed with gzip.")
                     .build();
     private final OptionSpec table =
-            text("--table", "NAME", "The table that takes the items.").required(true).build();
+            text("--table", "NAME", "The table to load the items into.").required(true).build();
     private final OptionSpec key =
             text(
                             "--key",
                             "NAME[:TYPE]",
-                            "Make the table, if it is not there, with this partition key. TYPE is S (the default), N or B.")
+                            "Create the table with this partition key, if it is missing. TYPE is S (the default), N or B.")
                     .build();
     private final OptionSpec sortKey =
             text("--sort-key", "NAME[:TYPE]", "With --key: the sort key of the new table.").build();
     private final OptionSpec create =
             flag(
                     "--create",
-                    "Create the table with its indexes and settings, from a folder of 'stator recover'.");
+                    "Create the table with its indexes and settings, from a table's folder that 'stator recover' wrote. The table must not exist.");
     private final OptionSpec types =
             texts(
                             "--types",
                             "NAME:TYPE",
-                            "Types of columns, separated by commas: S, N, B, BOOL, SS, NS, BS, L, M. Others are guessed. In"
-                                    + " plain JSON, S and N.")
+                            "The types of CSV columns, separated by commas: S, N, B, BOOL, SS, NS, BS, L or M. The types of other columns are guessed. For plain JSON, only S and N apply.")
                     .build();
     private final OptionSpec columns =
-            texts("--columns", "NAME", "The names of the columns of a table without a header.")
+            texts(
+                            "--columns",
+                            "NAME",
+                            "The column names of a CSV file without a header, separated by commas.")
                     .build();
     private final OptionSpec separator =
-            text("--separator", "CHAR", "What separates cells, or 'tab'. Default: recognised.")
+            text(
+                            "--separator",
+                            "CHAR",
+                            "The character between the cells of a CSV file, or 'tab'. Default: detected.")
                     .build();
     private final OptionSpec decimalComma =
-            flag("--decimal-comma", "Numbers in tables have a decimal comma.");
+            flag(
+                    "--decimal-comma",
+                    "Numbers in the CSV file have a decimal comma, and the point separates thousands.");
     private final OptionSpec strict =
             flag(
                     "--strict",
-                    "Refuse rows of a table that have too few cells, or a quote that encloses no cell.");
+                    "Reject CSV rows that have too few cells or a stray quote. Without this flag they are imported with a warning.");
     private final OptionSpec noQuotes =
-            flag("--no-quotes", "Quotes in a table are text, and each line is a row.");
+            flag(
+                    "--no-quotes",
+                    "Treat quotes in a CSV file as text, so that each line is one row.");
     private final OptionSpec format =
             text(
                             "--format",
                             "NAME",
-                            "jsonl, json, ion, csv or tsv. Default: recognised by content.")
+                            "jsonl, json, ion, csv or tsv. Default: detected from the content.")
                     .build();
     private final OptionSpec encoding =
             text(
                             "--encoding",
                             "NAME",
-                            "Such as windows-1252, where a file is neither UTF-8 nor marked.")
+                            "The encoding, such as windows-1252. Default: UTF-8, or what the file's byte-order mark says.")
                     .build();
     private final OptionSpec rate =
             Flags.option(
                     "--rate",
                     Double.class,
                     "N",
-                    "Write units a second at most, indexes not counted. Default: what the server takes.");
+                    "Use at most this many write capacity units per second, not counting indexes. Default: no limit.");
     private final OptionSpec badRows =
-            path("--bad-rows", "Write rows that are refused there, as they are.");
+            path("--bad-rows", "Save the rejected rows unchanged in this file.");
     private final OptionSpec state =
             path(
                     "--state",
-                    "Where to note how far it has come. Default: a file here, named after the table.");
+                    "Save the progress in this file. Default: a file in the current directory, named after the table.");
     private final OptionSpec restart =
-            flag("--restart", "Begin anew, though an import of these files was interrupted.");
+            flag("--restart", "Start over, and ignore the progress of an interrupted import.");
     private final OptionSpec connections =
             OptionSpec.builder("--connections")
                     .type(Integer.class)
                     .paramLabel("N")
                     .defaultValue("16")
-                    .description("Write with so many at once. Default: 16.")
+                    .description("The number of parallel requests.")
                     .build();
 
     ImportCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -156,19 +164,19 @@ final class ImportCommand implements Callable<Integer> {
                 .forEach(spec::addOption);
         server.addTo(spec);
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Brings the items of files into a table of any server of the API.", "")
+                .description(
+                        "Of several rows with the same key, the last one is kept. A row that cannot become an item is reported and skipped. After an interruption, run the same command again to continue.",
+                        "A row may have 16 MB, 16,384 cells and 410,000 values; a NoSQL Workbench model may have 16 MB. CSV without types in its header is read twice, so it cannot come from a pipe. Excel, Parquet, binary Ion and zstd are not read.",
+                        ServerOptions.RETRIES,
+                        ServerOptions.PROXIES)
                 .footer(
-                        "",
-                        "A row with the key of an earlier one takes its place. An import that was interrupted goes on",
-                        "where it was when the same command is run again.",
-                        "",
                         "Examples:",
                         "  stator import people.csv --table people --key id",
-                        "  stator import AWSDynamoDB/01693685827463-2d8752fd --table orders --key id --sort-key at:N",
-                        "",
-                        "Exit codes: 0 all rows are in the table, 1 some are not or it could not go on, 2 wrong flags.",
-                        "");
+                        "  stator import AWSDynamoDB/01693685827463-2d8752fd --table orders --key id --sort-key at:N")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "All rows are in the table.",
+                                "Rows or settings were refused, or the import could not finish."));
         return spec;
     }
 

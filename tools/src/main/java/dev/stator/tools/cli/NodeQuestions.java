@@ -28,7 +28,8 @@ final class NodeQuestions {
             super(
                     terminal,
                     "nodes",
-                    "Lists the nodes of the cluster, and how full and how busy each is. Without a quorum it tells whom the asked node hears, and fails.");
+                    "Lists the nodes, with their replicas, free disk space and load.",
+                    "The state 'away' means that the node is down or unreachable. Without a quorum, the command shows which nodes the endpoint's node can reach, and exits with 1.");
         }
 
         @Override
@@ -49,19 +50,24 @@ final class NodeQuestions {
                         .paramLabel("SECONDS")
                         .defaultValue("0")
                         .description(
-                                "Check again and again for so long, until the cluster is healthy.")
+                                "Repeat the check for up to this many seconds, until the cluster is healthy. This also waits for a node that is still starting.")
                         .build();
 
         private final OptionSpec replicas =
                 Flags.flag(
-                        "--replicas",
-                        "Judge the replicas alone, and not the archive and its backups.");
+                        "--replicas", "Check only the replicas, and not the archive or backups.");
 
         HealthCheck(Terminal terminal) {
             super(
                     terminal,
                     "health",
-                    "Exits with 0 where every partition has a leader and three whole replicas, and the archive is sound; else with 1, and tells what is wrong, the worst first.");
+                    "Checks the replicas of every partition, and the archive.",
+                    "Run it before you stop a node. A cluster is healthy if every partition has a leader and three complete replicas, and the archive works and has lost nothing. Problems are listed with the worst first; docs/reference/alarms.md says what to do about each.",
+                    "Each check asks every node, and waits 2 s for it. It reads no items, so it reports damage only after a node has detected it. A table that is being created is unhealthy until its replicas exist.",
+                    "In JSON, Status is HEALTHY, UNHEALTHY or UNKNOWN, and each entry of Problems has a Kind. A problem names at most ten tables and ten partitions.");
+            exitCodes(
+                    "The cluster is healthy.",
+                    "The cluster is not healthy, or could not be checked.");
             spec().addOption(wait).addOption(replicas);
         }
 
@@ -103,7 +109,8 @@ final class NodeQuestions {
             super(
                     terminal,
                     "events",
-                    "Tells what has become of nodes and groups in the last day, and why.");
+                    "Lists the changes and outages of the last day, with their reasons.",
+                    "It covers nodes, replicas and leaders, with about 2,000 events at most. Partitions that change for the same reason within 5 s share one event.");
         }
 
         @Override
@@ -138,7 +145,7 @@ final class NodeQuestions {
 
     static final class Remove extends NodeQuestion {
         Remove(Terminal terminal) {
-            super(terminal, "remove", "Takes a drained node out of the cluster, which forgets it.");
+            super(terminal, "remove", "Removes a drained node from the cluster.");
         }
 
         @Override
@@ -149,7 +156,10 @@ final class NodeQuestions {
 
     static final class Replace extends NodeQuestion {
         Replace(Terminal terminal) {
-            super(terminal, "replace", "Gives the replicas of a dead node to others at once.");
+            super(
+                    terminal,
+                    "replace",
+                    "Rebuilds the replicas of a dead node on other nodes, without waiting.");
         }
 
         @Override
@@ -166,8 +176,8 @@ final class NodeQuestions {
                     terminal,
                     name,
                     drains
-                            ? "Moves all replicas of a node, dead or alive, to others, so that it can be shut down."
-                            : "Lets a drained node get replicas again.");
+                            ? "Moves all replicas off a node, so that it can be removed."
+                            : "Lets a drained node hold replicas again.");
             this.drains = drains;
         }
 

@@ -22,15 +22,15 @@ final class PartitionQuestions {
                         .type(String.class)
                         .paramLabel("GROUP")
                         .defaultValue("0")
-                        .description("Go on behind this group.")
+                        .description("Continue the list after the partition with this number.")
                         .build();
 
         Groups(Terminal terminal) {
             super(
                     terminal,
                     "groups",
-                    "Lists the groups of partitions, 1,000 at a time: who leads, who are members, how each is, and how many"
-                            + " entries of the log each lacks.");
+                    "Lists the leader and the replicas of each partition.",
+                    "It lists 1,000 partitions at a time. A negative number after a node is the number of log entries that its replica lacks. A replica with a problem is marked away (its node is down), missing, incomplete, behind, damaged, stopped or unknown. In JSON that is State, which is otherwise OK.");
             spec().addOption(after);
         }
 
@@ -48,7 +48,7 @@ final class PartitionQuestions {
             super(
                     terminal,
                     "tables",
-                    "Lists tables and global indexes: partitions, sizes and requests.");
+                    "Lists tables and global indexes, with their sizes and request rates.");
         }
 
         @Override
@@ -64,14 +64,15 @@ final class PartitionQuestions {
                         .type(String.class)
                         .arity("0..1")
                         .paramLabel("TABLE")
-                        .description("Only those of this table and its indexes.")
+                        .description("Show only this table and its indexes.")
                         .build();
 
         Partitions(Terminal terminal) {
             super(
                     terminal,
                     "partitions",
-                    "Lists partitions: ranges, sizes, requests, and splits with their reasons.");
+                    "Lists partitions, with their key ranges, sizes and request rates.",
+                    "It also says why a partition is being split, or why it is not.");
             spec().addPositional(table);
         }
 

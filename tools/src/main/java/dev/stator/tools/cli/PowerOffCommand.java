@@ -24,19 +24,19 @@ final class PowerOffCommand implements Callable<Integer> {
                     .type(Integer.class)
                     .paramLabel("N")
                     .defaultValue("20")
-                    .description("How often the power is cut. Default: 20.")
+                    .description("The number of power cuts.")
                     .build();
     private final OptionSpec seed =
             Flags.option(
                     "--seed",
                     Long.class,
                     "N",
-                    "Of the faults and the load. By default another one each time.");
+                    "The seed of the faults and the load. Default: a random one.");
     private final ClusterDirectory directory = new ClusterDirectory();
     private final OptionSpec omitLogSync =
             Flags.flag(
                     "--omit-log-sync",
-                    "Let the nodes acknowledge what is not synced, to see that it is found.");
+                    "Let the nodes acknowledge writes without a sync, to confirm that the test detects it.");
 
     PowerOffCommand(PrintStream out) {
         this.out = out;
@@ -50,20 +50,10 @@ final class PowerOffCommand implements Callable<Integer> {
                 .addOption(directory.option())
                 .addOption(omitLogSync);
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Cuts the power of a cluster under load, and checks what it answers.", "")
                 .description(
-                        "Starts three nodes on this machine, at addresses of 127.0.0.0/8. Cuts the power of one, of"
-                                + " two or of all, lets nodes stand still and cuts their network. What they have not synced"
-                                + " is lost. Meanwhile nodes join, are drained and lose their disks, and partitions split."
-                                + " Checks that every acknowledged write is there, that histories are linearizable and"
-                                + " transactions atomic, that items expire, that replicas, a global index and a stream match"
-                                + " the table, and that the cluster becomes healthy.",
-                        "")
-                .footer(
-                        "",
-                        "Exit codes: 0 all is right, 1 something was found, 2 wrong flags.",
-                        "");
+                        "It starts three nodes on this machine, at addresses in 127.0.0.0/8. It cuts the power of one, two or all of them, so that they lose what they have not synced. It also pauses nodes and cuts their network. Meanwhile nodes join, are drained and lose their disks, and partitions split.",
+                        "It checks that every acknowledged write is kept, histories are linearizable, transactions are atomic and items expire. Replicas, a global index and a stream must match the table, and the cluster must become healthy.")
+                .exitCodeList(ExitCodes.of("Nothing was found.", "A fault was found."));
         return spec;
     }
 

@@ -22,14 +22,14 @@ final class ProfileReportCommand implements Callable<Integer> {
                     .paramLabel("RECORDING")
                     .description("A flight recording (.jfr) of the server under load.")
                     .build();
-    private final OptionSpec requests = number("--requests", true, "How many requests it saw.");
+    private final OptionSpec requests =
+            number("--requests", true, "The number of requests in the recording.");
     private final OptionSpec serverMicros =
             Flags.option(
                     "--server-micros",
                     Double.class,
                     "N",
-                    "Processor time of the whole server for each request, as 'stator bench' told it: to"
-                            + " tell what no sample shows.");
+                    "The server's processor time per request in microseconds, as 'stator bench' reported it. The report then also shows the time that no sample covers.");
     private final OptionSpec top = number("--top", false, "List this many of the hottest methods.");
 
     ProfileReportCommand(PrintStream out) {
@@ -55,7 +55,8 @@ final class ProfileReportCommand implements Callable<Integer> {
                         .addOption(serverMicros)
                         .addOption(top);
         spec.usageMessage()
-                .header("Tells where a server's processor time went; see bin/profile.", "");
+                .description(
+                        "It prints the processor time and the memory of a request, by activity. bin/profile records a server and runs this command.");
         return spec;
     }
 

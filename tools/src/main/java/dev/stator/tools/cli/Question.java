@@ -24,18 +24,24 @@ abstract class Question implements Callable<Integer> {
     final PrintStream out;
     private final CommandSpec spec;
     private final ServerOptions server;
-    private final OptionSpec json = Flags.flag("--json", "Print the answer as JSON.");
+    private final OptionSpec json = Flags.flag("--json", "Print the result as JSON.");
 
     /** Where a question prints, and the variables that it reads. */
     record Terminal(PrintStream out, Map<String, String> environment) {}
 
-    Question(Terminal terminal, String name, String header) {
+    /** Takes the line for the list of commands, and the further paragraphs of the help. */
+    Question(Terminal terminal, String name, String header, String... description) {
         out = terminal.out();
         spec = CommandSpec.wrapWithoutInspection(this).name(name);
         spec.mixinStandardHelpOptions(true).addOption(json);
         server = new ServerOptions(spec, terminal.environment());
         server.addTo(spec);
-        spec.usageMessage().sortOptions(false).header(header, "");
+        spec.usageMessage().header(header).description(description);
+    }
+
+    /** Declares exit codes that mean more than success and failure. */
+    final void exitCodes(String ok, String failed) {
+        spec.usageMessage().exitCodeList(ExitCodes.of(ok, failed));
     }
 
     CommandSpec spec() {

@@ -42,34 +42,39 @@ final class RestoreClusterCommand implements Callable<Integer> {
             text(
                             "--to",
                             "TIME",
-                            "The moment: 2026-12-24T18:30:00Z, or seconds since 1970. Default: the latest that is whole.")
+                            "The point in time: 2026-12-24T18:30:00Z, or seconds since 1970. Default: the latest time to which all tables can be restored.")
                     .build();
     private final OptionSpec tables =
             text(
                             "--table",
                             "[ACCOUNT/]NAME",
-                            "Only this table and its backups. It can be repeated.")
+                            "Restore only this table and its backups. Repeat the flag for more.")
                     .type(List.class)
                     .auxiliaryTypes(String.class)
                     .build();
     private final OptionSpec cluster =
-            text("--cluster", "ID", "The old cluster, if the archive has several.").build();
+            text(
+                            "--cluster",
+                            "ID",
+                            "The ID of the old cluster, if the archive holds several. The error lists them.")
+                    .build();
     private final OptionSpec epoch =
             text(
                             "--epoch",
                             "ID",
-                            "The old cluster's history, if it has several. Default: the last, unless two were written at the same time.")
+                            "The epoch to read, if two copies of the cluster wrote to the archive at the same time. Default: the last.")
                     .build();
     private final OptionSpec dryRun = flag("--dry-run", "Print the plan, and change nothing.");
     private final OptionSpec acceptLoss =
             flag(
                     "--accept-loss",
-                    "Go on although the archive is damaged, or more is lost than the last minutes.");
+                    "Restore even if the archive is damaged, or more than the last minutes are lost.");
     private final OptionSpec noCheck =
             flag(
                     "--no-check",
-                    "Make the plan without reading every object first. Damage then fails a table later.");
-    private final OptionSpec json = flag("--json", "Print the plan with the last states as JSON.");
+                    "Do not read every object first. Damage then shows only when a table fails to load.");
+    private final OptionSpec json =
+            flag("--json", "Print the plan, with the final state of each entry, as JSON.");
 
     RestoreClusterCommand(PrintStream out, Map<String, String> environment) {
         this.out = out;
@@ -80,16 +85,14 @@ final class RestoreClusterCommand implements Callable<Integer> {
         server = new ServerOptions(spec, environment);
         server.addTo(spec);
         spec.usageMessage()
-                .sortOptions(false)
-                .header(
-                        "Restores all tables and backups of a lost cluster from its archive, to one moment.",
-                        "")
-                .footer(
-                        "",
-                        "It first prints what it restores and what is lost. After an interruption, run it again.",
-                        "The nodes read the archive with their own endpoint, credentials and key file, and",
-                        "change nothing in it.",
-                        "");
+                .header("Restores all tables and backups of a lost cluster from its archive.")
+                .description(
+                        "Run it against a new cluster. It first prints a plan of what it will restore and what is lost. All tables are restored to the same point in time. After an interruption, run the same command again.",
+                        "The nodes read the archive with their own endpoint, credentials and key file, and change nothing in it.")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "Everything in the plan is restored. With --dry-run: the plan can be carried out.",
+                                "A restore failed, or the plan has losses that you have not accepted."));
     }
 
     CommandLine commandLine() {

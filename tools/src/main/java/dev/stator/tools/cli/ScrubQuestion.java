@@ -21,18 +21,21 @@ final class ScrubQuestion extends Question {
                     .type(String.class)
                     .arity("0..1")
                     .paramLabel("TABLE")
-                    .description("Only those of this table and its indexes.")
+                    .description(
+                            "Only this table and its indexes. Without it, --now also checks the files of the nodes.")
                     .build();
     private final OptionSpec now =
-            Flags.flag(
-                    "--now",
-                    "Run a pass and wait for it. Exit with 0 only if it finds all copies equal.");
+            Flags.flag("--now", "Compare the replicas now, and wait for the result.");
 
     ScrubQuestion(Terminal terminal) {
         super(
                 terminal,
                 "scrub",
-                "Lists for each partition when its copies were compared, which ones, and the findings.");
+                "Shows when each partition's replicas were compared, and what differed.",
+                "The scrub compares the replicas with each other and with the archive, in the background. With --now, the last line begins with 'equal', 'findings' or 'not verified'. After a repair, run it again to see 'equal'.");
+        exitCodes(
+                "The list was printed. With --now: all copies are equal.",
+                "The command failed. With --now: copies differed, or were not all compared.");
         spec().addPositional(table).addOption(now);
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.command.CommandHelp;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
@@ -19,6 +20,14 @@ import picocli.CommandLine.ParameterException;
  * same variables of the environment.
  */
 final class ServerOptions {
+    /** For the help of the commands that use a proxy. */
+    static final String PROXIES =
+            "HTTPS_PROXY, HTTP_PROXY and NO_PROXY are honoured. Requests to localhost never use a proxy.";
+
+    /** For the help of import and export. */
+    static final String RETRIES =
+            "Throttled and failed requests are retried. The command gives up after three minutes without a success, or after five seconds if the server has never answered.";
+
     private static final String LOCAL = "http://127.0.0.1:8000";
     private static final int ENDPOINTS_MAX = 256;
 
@@ -28,7 +37,10 @@ final class ServerOptions {
     private final OptionSpec endpoint;
 
     ServerOptions(CommandSpec spec, Map<String, String> environment) {
-        this(spec, environment, endpointFlag("Where to send requests.").type(String.class).build());
+        this(
+                spec,
+                environment,
+                endpointFlag("The endpoint to send requests to.").type(String.class).build());
     }
 
     private ServerOptions(CommandSpec spec, Map<String, String> environment, OptionSpec endpoint) {
@@ -43,7 +55,8 @@ final class ServerOptions {
         return new ServerOptions(
                 spec,
                 environment,
-                endpointFlag("An endpoint; repeat the flag or use commas for more.")
+                endpointFlag(
+                                "An endpoint to send requests to. Repeat the flag or use commas for more, 256 at most.")
                         .type(String[].class)
                         .splitRegex("\\s*,\\s*")
                         .hideParamSyntax(true)
@@ -53,6 +66,7 @@ final class ServerOptions {
     private static OptionSpec.Builder endpointFlag(String purpose) {
         return OptionSpec.builder("--endpoint", "--endpoint-url")
                 .paramLabel("URL")
+                .order(CommandHelp.CONNECTION)
                 .description(
                         purpose
                                 + " Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, else "

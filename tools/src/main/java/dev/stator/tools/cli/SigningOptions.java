@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.command.CommandHelp;
 import dev.stator.tools.client.AccessKey;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Profile;
@@ -24,28 +25,35 @@ final class SigningOptions {
     private final Map<String, String> environment;
 
     private final OptionSpec profile =
-            Flags.option(
+            connectionFlag(
                     "--profile",
                     String.class,
                     "NAME",
-                    "Sign with this profile of the AWS tools. Default: the key in AWS_ACCESS_KEY_ID, else the profile"
-                            + " AWS_PROFILE or default, else the key 'any'.");
+                    "Sign with this AWS profile, which may have a credential_process. For SSO or a role, set that to 'aws configure export-credentials --profile OTHER'. Default: the key in AWS_ACCESS_KEY_ID, else the profile in AWS_PROFILE or the default profile, else the key 'any'.");
     private final OptionSpec region =
-            Flags.option(
+            connectionFlag(
                     "--region",
                     String.class,
                     "NAME",
                     "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile, else us-east-1.");
     private final OptionSpec authorities =
-            Flags.option(
+            connectionFlag(
                     "--ca-bundle",
                     Path.class,
                     "FILE",
-                    "Trust these certificates (PEM) with https. Default: AWS_CA_BUNDLE, else Java's.");
+                    "Trust the certificates in this PEM file for HTTPS. Default: AWS_CA_BUNDLE, else those that Java trusts.");
 
     SigningOptions(CommandSpec spec, Map<String, String> environment) {
         this.spec = spec;
         this.environment = environment;
+    }
+
+    private static OptionSpec connectionFlag(
+            String name, Class<?> type, String label, String description) {
+        return Flags.text(name, label, description)
+                .type(type)
+                .order(CommandHelp.CONNECTION)
+                .build();
     }
 
     void addTo(CommandSpec command) {

@@ -22,17 +22,17 @@ final class TailCommand implements Callable<Integer> {
                     .arity("1")
                     .required(true)
                     .paramLabel("TABLE")
-                    .description("The table; it must have a stream.")
+                    .description("The table. It must have a stream.")
                     .build();
     private final OptionSpec fromStart =
-            Flags.flag("--from-start", "Begin with the oldest change that the stream still has.");
+            Flags.flag("--from-start", "Start with the oldest record in the stream.");
 
     private final OptionSpec streams =
             Flags.option(
                     "--streams-endpoint",
                     String.class,
                     "URL",
-                    "Where to read the stream. Default: AWS_ENDPOINT_URL_DYNAMODB_STREAMS, else the host that DynamoDB has for it, else the endpoint.");
+                    "The endpoint of DynamoDB Streams. Default: AWS_ENDPOINT_URL_DYNAMODB_STREAMS, else DynamoDB's host for streams, else --endpoint.");
 
     TailCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.err = err;
@@ -47,19 +47,17 @@ final class TailCommand implements Callable<Integer> {
         server.addTo(spec);
         spec.addOption(streams);
         spec.usageMessage()
-                .sortOptions(false)
-                .header("Prints the changes of a table of any server of the API as they come.", "")
+                .description(
+                        "Each change is one line of JSON, as GetRecords returns it. The changes of one item are printed in order. The command ends when the stream does.",
+                        ServerOptions.PROXIES)
                 .footer(
-                        "",
-                        "Each change is one line of JSON, as GetRecords gives it. Changes of one item come in their",
-                        "order. Ends when the stream does.",
-                        "",
                         "Examples:",
                         "  stator tail orders",
-                        "  stator tail orders --from-start | jq -c '[.eventName, .dynamodb.Keys]'",
-                        "",
-                        "Exit codes: 0 the stream has ended, 1 it could not go on, 2 wrong flags.",
-                        "");
+                        "  stator tail orders --from-start | jq -c '[.eventName, .dynamodb.Keys]'")
+                .exitCodeList(
+                        ExitCodes.of(
+                                "The stream has ended.",
+                                "The stream could not be read, or records were trimmed before they were read."));
         return spec;
     }
 

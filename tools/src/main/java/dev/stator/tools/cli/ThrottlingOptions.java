@@ -22,18 +22,18 @@ final class ThrottlingOptions {
                     .arity("0..1")
                     .paramLabel("MODE")
                     .description(
-                            "off, report (count only) or provisioned. It is stored, and wins over --throttling.")
+                            "off, report (only count what would be throttled) or provisioned. It overrides the setting 'throttling' of the nodes.")
                     .build();
     private final OptionSpec account =
             Flags.option(
                     "--account",
                     String.class,
                     "ID",
-                    "Change the quotas of this account. Default: of all that have none of their own.");
+                    "Change the quotas of this account. Default: those of all accounts without their own.");
     private final OptionSpec reset =
             Flags.flag(
                     "--reset",
-                    "Return to the defaults and the configured mode. With --account: drop its own quotas.");
+                    "Return to the default limits and the configured mode. With --account: delete that account's own quotas.");
 
     /** By the members of the request. */
     private final Map<String, OptionSpec> numbers = new LinkedHashMap<>();
@@ -42,32 +42,35 @@ final class ThrottlingOptions {
         number(
                 "PartitionReadUnits",
                 "--partition-read-units",
-                "Read units a second of one replica.");
+                "Read capacity units per second of one replica. Initially 3000.");
         number(
                 "PartitionWriteUnits",
                 "--partition-write-units",
-                "Write units a second of one partition.");
-        number("BurstSeconds", "--burst-seconds", "For how long a table keeps unused capacity.");
+                "Write capacity units per second of one partition. Initially 1000.");
+        number(
+                "BurstSeconds",
+                "--burst-seconds",
+                "How many seconds of unused capacity a table keeps for bursts, up to 3600. Initially 300.");
         number(
                 "DoublingSeconds",
                 "--doubling-seconds",
-                "On-demand capacity doubles at most once in this time.");
+                "On-demand capacity doubles at most once in this many seconds, up to 86400. Initially 1800.");
         number(
                 "TableReadUnits",
                 "--table-read-units",
-                "Quota of read units of each table and index.");
+                "The quota of read capacity units of each table and global index. Initially 40000.");
         number(
                 "TableWriteUnits",
                 "--table-write-units",
-                "Quota of write units of each table and index.");
+                "The quota of write capacity units of each table and global index. Initially 40000.");
         number(
                 "AccountReadUnits",
                 "--account-read-units",
-                "Quota of an account's provisioned read units.");
+                "The quota of provisioned read capacity units of an account. Initially 80000.");
         number(
                 "AccountWriteUnits",
                 "--account-write-units",
-                "Quota of an account's provisioned write units.");
+                "The quota of provisioned write capacity units of an account. Initially 80000.");
     }
 
     private void number(String member, String flag, String description) {

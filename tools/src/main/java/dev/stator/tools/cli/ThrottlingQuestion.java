@@ -12,7 +12,8 @@ final class ThrottlingQuestion extends Question {
         super(
                 terminal,
                 "throttling",
-                "Shows or changes throttling: its mode, its limits, and the quotas of accounts.");
+                "Shows or changes the throttling mode, its limits, and account quotas.",
+                "Without arguments it changes nothing. Changes are stored in the cluster, and take effect within a few seconds. At most 1,000 accounts can have quotas of their own.");
         options.addTo(spec());
     }
 

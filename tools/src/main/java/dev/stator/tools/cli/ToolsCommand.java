@@ -1,6 +1,8 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.TypedText;
+import dev.stator.interchange.command.CommandHelp;
+import dev.stator.interchange.command.CommandList;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.transfer.TransferException;
@@ -33,15 +35,13 @@ public final class ToolsCommand {
     /** The flags are wrong. */
     static final int USAGE = 2;
 
-    private static final int USAGE_WIDTH = 100;
-
     private final PrintStream err;
     private final CommandLine commandLine;
 
     public ToolsCommand(PrintStream out, PrintStream err) {
         this.err = err;
         CommandSpec spec =
-                CommandSpec.create()
+                CommandSpec.wrapWithoutInspection(CommandList.OF_STATOR)
                         .name("stator")
                         .mixinStandardHelpOptions(true)
                         .addSubcommand(
@@ -83,12 +83,17 @@ public final class ToolsCommand {
                         .registerConverter(
                                 Path.class,
                                 text -> TypedText.path(text, TypeConversionException::new))
-                        .setUsageHelpWidth(USAGE_WIDTH)
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)
                         .setExecutionExceptionHandler(this::failed);
+        CommandHelp.install(commandLine);
         String version = ToolsCommand.class.getPackage().getImplementationVersion();
         setVersion(spec, "stator " + (version == null ? "(built from source)" : version));
+    }
+
+    /** Returns the declarations of the commands that this program runs. */
+    public static CommandSpec declarations() {
+        return new ToolsCommand(System.out, System.err).commandLine.getCommandSpec();
     }
 
     private static void setVersion(CommandSpec spec, String version) {

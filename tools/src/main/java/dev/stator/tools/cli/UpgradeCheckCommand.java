@@ -5,6 +5,7 @@ import dev.stator.tools.upgrade.Advice;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -28,26 +29,28 @@ final class UpgradeCheckCommand implements Callable<Integer> {
                     .type(int.class)
                     .paramLabel("SECONDS")
                     .defaultValue("0")
-                    .description("Check again and again for so long, until the verdict is go.")
+                    .description(
+                            "Repeat the check for up to this many seconds, until the verdict is go.")
                     .build();
     private final OptionSpec state =
             Flags.option(
                     "--state",
                     Path.class,
                     "FILE",
-                    "Keep the figures of passed checks here. Default: a file for the cluster in ~/.local/state/stator.");
+                    "Save the figures of passed checks in this file. Default: a file for the cluster in ~/.local/state/stator.");
     private final OptionSpec factor =
             OptionSpec.builder("--latency-factor")
                     .type(double.class)
                     .paramLabel("X")
                     .defaultValue("2")
-                    .description("How many times longer calls may take than before. Default: 2.")
+                    .description(
+                            "The factor by which the median latency may rise. The 99th percentile may rise by twice this factor.")
                     .build();
     private final OptionSpec accept =
             Flags.flag(
                     "--accept",
-                    "Forget earlier checks, and take the present errors and latency as normal.");
-    private final OptionSpec json = Flags.flag("--json", "Print the answer as JSON.");
+                    "Discard the saved figures, and accept the current errors and latency as normal.");
+    private final OptionSpec json = Flags.flag("--json", "Print the result as JSON.");
 
     UpgradeCheckCommand(PrintStream out, Map<String, String> environment) {
         this.out = out;
@@ -60,17 +63,19 @@ final class UpgradeCheckCommand implements Callable<Integer> {
         spec.mixinStandardHelpOptions(true);
         server.addTo(spec);
         spec.addOption(wait).addOption(state).addOption(factor).addOption(accept).addOption(json);
+        Map<String, String> exitCodes =
+                new HashMap<>(
+                        ExitCodes.of(
+                                "Go: restart the next node.",
+                                "Wait: the cluster is not healthy, or could not be checked."));
+        exitCodes.put(
+                Integer.toString(STOP), "Stop: the canary fails, or errors or latency have risen.");
         spec.usageMessage()
-                .sortOptions(false)
-                .header(
-                        "Says whether the next node may be restarted, and says stop where errors or latency have risen since the last check.",
-                        "")
-                .footer(
-                        "",
-                        "Run it before the first restart and after each one, with the endpoints of all routers.",
-                        "",
-                        "Exit codes: 0 go, 1 wait or the check could not be made, 2 wrong flags, 3 stop.",
-                        "");
+                .header("Says whether the next node may be restarted during an upgrade.")
+                .description(
+                        "Run it before the first restart and after each one, with the endpoints of all routers. It checks the health, runs a canary through each endpoint, and compares errors and latency with the first and the last check that passed.",
+                        "Errors have risen if their share has more than doubled. Latency has risen if the median exceeds twice the earlier one plus 5 ms, or the 99th percentile four times the earlier one plus 100 ms. The saved figures expire after a day. In JSON, Verdict is GO, WAIT or STOP.")
+                .exitCodeList(exitCodes);
         return new CommandLine(spec);
     }
 

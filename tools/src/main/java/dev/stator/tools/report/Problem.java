@@ -8,42 +8,136 @@ import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
 
 /** One thing that is wrong with a cluster, and the partitions that it concerns. */
-final class Problem {
+public final class Problem {
     /** Of groups and of tables; the others are counted. */
     private static final int NAMED_MAX = 10;
 
-    /** The worst first. In the texts, the argument is the name of a node. */
-    enum Kind {
-        NO_QUORUM("no quorum: the control plane does not answer, so no partition can be checked"),
-        NO_MEMDS("no MemDS node answers"),
-        NO_LEADER("no leader"),
-        NO_WHOLE_REPLICA("no whole replica"),
-        ONE_WHOLE_REPLICA("two of three replicas are not whole"),
-        TWO_WHOLE_REPLICAS("one of three replicas is not whole"),
-        SCRUB_FINDING("the scrub has found differences that it has not healed"),
-        DAMAGED_FILES("node %s has damaged files"),
-        DAMAGED("node %s has damaged replicas"),
-        STOPPED("node %s has replicas that have stopped"),
-        AWAY("node %s does not answer"),
-        MISSING("node %s lacks replicas that it should have"),
-        INCOMPLETE("node %s waits for items"),
-        BEHIND("node %s is behind the leader"),
-        ABSENT("node %s has no vote while a log replica stands in for it"),
-        BACKUP_LOST("backups are lost"),
-        WINDOW_LOST("restorable moments are lost"),
-        ARCHIVE_FINDING("the archive has an open finding"),
-        ARCHIVE_FULL("the archive is full"),
-        ARCHIVIST_FAILS("the archivist fails"),
-        UPLOAD_FAILS("node %s cannot upload to the archive"),
-        ARCHIVE_BEHIND("the archive is more than 5 minutes behind"),
-        SCRUB_OVERDUE("not verified by the scrub for two periods"),
+    /** What to do about a kind of problem. */
+    public sealed interface Remedy {}
+
+    /**
+     * It is the fault that the alarm of this title reports, and shares that entry of the manual.
+     */
+    public record SameAs(String alarm) implements Remedy {}
+
+    /** A text in Markdown, whose links start at {@code docs/reference}. */
+    public record Action(String text) implements Remedy {}
+
+    /**
+     * The worst first. Each has its line, whose argument is the name of a node, and then what the
+     * manual says of it.
+     */
+    public enum Kind {
+        NO_QUORUM(
+                "no quorum: the control plane does not answer, so no partition can be checked",
+                "The control plane has not answered the node that you asked within 5 s.",
+                new SameAs("NoQuorum")),
+        NO_MEMDS(
+                "no MemDS node answers",
+                "No node with the role `memds` answers, so routers cannot find tables.",
+                new Action("Start a node with the role `memds`.")),
+        NO_LEADER(
+                "no leader",
+                "These partitions accept no writes. The problems that follow are the causes.",
+                new SameAs("NoLeader")),
+        NO_WHOLE_REPLICA(
+                "no whole replica",
+                "These partitions have no complete replica.",
+                new SameAs("ReplicasMissing")),
+        ONE_WHOLE_REPLICA(
+                "two of three replicas are not whole",
+                "These partitions have only one complete replica.",
+                new SameAs("ReplicasMissing")),
+        TWO_WHOLE_REPLICAS(
+                "one of three replicas is not whole",
+                "These partitions have only two complete replicas.",
+                new SameAs("ReplicasMissing")),
+        SCRUB_FINDING(
+                "the scrub has found differences that it has not healed",
+                "The scrub has an open finding in these partitions.",
+                new SameAs("ScrubFinding")),
+        DAMAGED_FILES(
+                "node %s has damaged files",
+                "Files of the node have failed their checksums.", new SameAs("ScrubFinding")),
+        DAMAGED(
+                "node %s has damaged replicas",
+                "The node has damaged replicas.", new SameAs("ReplicasDamaged")),
+        STOPPED(
+                "node %s has replicas that have stopped",
+                "Replicas on the node have stopped after an error.", new SameAs("ReplicasDamaged")),
+        AWAY("node %s does not answer", "The node does not answer.", new SameAs("NodeUnheard")),
+        MISSING(
+                "node %s lacks replicas that it should have",
+                "The node has not created replicas that it should have. Wait for them.",
+                new SameAs("ReplicasMissing")),
+        INCOMPLETE(
+                "node %s waits for items",
+                "The node is still copying the items of its replicas. Wait for it.",
+                new SameAs("ReplicasMissing")),
+        BEHIND(
+                "node %s is behind the leader",
+                "The node lacks writes that were committed before the check began.",
+                new Action(
+                        "Wait for it to catch up, and stop no node meanwhile. If it stays behind, check its disk and network.")),
+        ABSENT(
+                "node %s has no vote while a log replica stands in for it",
+                "The node is back, and a log replica still votes in its place. Wait for it.",
+                new SameAs("ReplicasMissing")),
+        BACKUP_LOST("backups are lost", "Backups cannot be restored.", new SameAs("BackupsLost")),
+        WINDOW_LOST(
+                "restorable moments are lost",
+                "Parts of a recovery window cannot be restored.",
+                new SameAs("BackupsLost")),
+        ARCHIVE_FINDING(
+                "the archive has an open finding",
+                "The archive has an open finding.",
+                new SameAs("ArchiveFinding")),
+        ARCHIVE_FULL(
+                "the archive is full",
+                "A table or the backups do not fit into the archive in the data directory of `stator start`.",
+                new Action("Delete backups, or raise `--archive-size`.")),
+        ARCHIVIST_FAILS(
+                "the archivist fails",
+                "The node that maintains the archive cannot do so.",
+                new SameAs("ArchiveFails")),
+        UPLOAD_FAILS(
+                "node %s cannot upload to the archive",
+                "The node cannot upload its changes.", new SameAs("ArchiveFails")),
+        ARCHIVE_BEHIND(
+                "the archive is more than 5 minutes behind",
+                "The latest restorable time is more than 5 minutes old.",
+                new SameAs("ArchiveBehind")),
+        SCRUB_OVERDUE(
+                "not verified by the scrub for two periods",
+                "These partitions are overdue.",
+                new SameAs("ScrubOverdue")),
         UNKNOWN(
-                "node %s cannot be checked: it or the leader is below feature level 9, or was not asked in time");
+                "node %s cannot be checked: it or the leader is below feature level 9, or was not asked in time",
+                "A replica could not be checked: its node or its leader runs an older version, or the check ran out of time.",
+                new Action("Finish the [upgrade](../operate/upgrade.md), or run the check again."));
 
         private final String text;
+        private final String meaning;
 
-        Kind(String text) {
+        @SuppressWarnings("ImmutableEnumChecker") // Both are records of one string.
+        private final Remedy remedy;
+
+        Kind(String text, String meaning, Remedy remedy) {
             this.text = text;
+            this.meaning = meaning;
+            this.remedy = remedy;
+        }
+
+        public String line(String node) {
+            return text.formatted(node);
+        }
+
+        public String meaning() {
+            return meaning;
+        }
+
+        public Remedy remedy() {
+            return remedy;
         }
     }
 
@@ -81,7 +175,7 @@ final class Problem {
     }
 
     String message() {
-        String head = kind.text.formatted(node) + (detail.isEmpty() ? "" : ": " + detail);
+        String head = kind.line(node) + (detail.isEmpty() ? "" : ": " + detail);
         return partitions == 0
                 ? head
                 : "%s: %s (%s; %s)"

@@ -1,0 +1,124 @@
+package dev.stator.conformance.reference;
+
+import static dev.stator.conformance.reference.Page.coded;
+import static dev.stator.conformance.reference.Page.link;
+import static dev.stator.conformance.reference.Page.markdown;
+
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.NestedKey;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Variable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The page of the keys, the variables and the properties. */
+public final class ConfigurationPage {
+    private static final String VALUES =
+            """
+            A value that is exactly `${NAME}` is replaced by that environment variable, which must be set. Inside `{ }` and `[ ]`, YAML needs quotes around it. Other placeholders are refused, such as `${HOME}/data`, `${NAME:-default}`, `$NAME` or `!env NAME`: put the entire value into one variable.
+
+            `dataDir`, `archive` and `bucketStore` refuse a directory name that was probably meant as something else, such as `nas:/export`, `127.0.0.1:9000`, `off` or `~/data`. Give the full path, or write `./off`. If a directory of that name already holds data, the server uses it and logs a warning.
+            """;
+
+    private ConfigurationPage() {}
+
+    /**
+     * @param launcher the script that sets the flags of the JVM
+     */
+    public static String text(String launcher) {
+        List<Setting<?>> settings =
+                Stream.of(Setting.Command.values())
+                        .flatMap(command -> Setting.of(command).stream())
+                        .filter(setting -> !setting.key().isEmpty())
+                        .distinct()
+                        .sorted(Comparator.comparing(Setting::key))
+                        .toList();
+        Page page = new Page("Configuration", "the declarations of the settings");
+        page.add(
+                "`stator start` and `stator node` read the YAML file that `--config` names. A flag overrides its key; [commands](commands.md) lists the flags that have no key. Relative paths start at the file's directory. An unknown key or an invalid value ends the start with exit code 2.");
+        page.add("## Keys");
+        page.table(
+                List.of("key", "flag", "command", "default", "meaning"),
+                settings.stream().map(ConfigurationPage::row).toList());
+        for (Setting<?> setting : settings) {
+            if (!setting.nestedKeys().isEmpty()) {
+                page.add("### " + setting.key());
+                page.table(
+                        List.of("key", "default", "meaning"),
+                        setting.nestedKeys().stream().map(ConfigurationPage::row).toList());
+            }
+        }
+        page.add("## Placeholders and directories").add(VALUES);
+        page.add("## Environment variables");
+        page.table(
+                List.of("variable", "default", "meaning"),
+                Stream.of(Variable.values())
+                        .map(each ->
+                                List.of(
+                                        coded(each.name()),
+                                        markdown(each.defaultText()),
+                                        markdown(each.help())))
+                        .toList());
+        page.add(
+                "These are the tuning flags of a server. The second line is added for `stator node` on up to three processors. Where Linux has transparent huge pages, they are used too.");
+        page.code(
+                List.of(
+                        flags(launcher, "-XX:\\+UseG1GC[^$]+"),
+                        flags(launcher, "-XX:MaxInlineLevel=5[^']+")));
+        page.add("## Java properties");
+        page.add(
+                "Pass a property as in `JDK_JAVA_OPTIONS=-Dstator.shards=4`, and restart the server. Give all nodes of a cluster the same values.");
+        addProperties(page, false);
+        addProperties(page.add("### For tests only"), true);
+        return page.text();
+    }
+
+    private static List<String> row(Setting<?> setting) {
+        String commands =
+                Stream.of(Setting.Command.values())
+                        .filter(command -> Setting.of(command).contains(setting))
+                        .map(command -> command.name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(", "));
+        String key = coded(setting.key());
+        return List.of(
+                setting.nestedKeys().isEmpty() ? key : link(key, "", setting.key()),
+                coded(setting.flag()),
+                commands,
+                setting.isRequired() ? "required" : markdown(setting.defaultText()),
+                markdown(setting.help()));
+    }
+
+    private static List<String> row(NestedKey<?> key) {
+        return List.of(
+                coded(key.key()),
+                key.isRequired() ? "required" : key.defaultText(),
+                markdown(key.help()));
+    }
+
+    private static String flags(String launcher, String pattern) {
+        return Pattern.compile(pattern)
+                .matcher(launcher)
+                .results()
+                .map(MatchResult::group)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void addProperties(Page page, boolean isForTests) {
+        page.table(
+                List.of("property", "default", "meaning"),
+                Stream.of(JavaProperty.values())
+                        .filter(each -> each.isForTests() == isForTests)
+                        .map(each ->
+                                List.of(
+                                        coded(each.key()),
+                                        each.defaultText(),
+                                        markdown(each.help())))
+                        .toList());
+    }
+}

@@ -1,0 +1,164 @@
+package dev.stator.conformance.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.conformance.reference.AlarmsPage;
+import dev.stator.conformance.reference.CommandPages;
+import dev.stator.conformance.reference.ConfigurationPage;
+import dev.stator.conformance.reference.MetricsPage;
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.interchange.command.CommandHelp;
+import dev.stator.interchange.command.CommandList;
+import dev.stator.server.cli.StatorCommand;
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.Variable;
+import dev.stator.server.metrics.Metric;
+import dev.stator.tools.cli.ToolsCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Holds docs/reference against the declarations, and these against the code and the scripts. */
+class ReferenceTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path DIRECTORY = ROOT.resolve("docs/reference");
+    private static final String REWRITE =
+            "./build --quick -Dtest=ReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.reference=write";
+
+    private final CommandPages commands = new CommandPages();
+
+    private Map<String, String> pages() throws IOException {
+        return Map.of(
+                "commands.md", commands.commands(),
+                "exit-codes.md", commands.exitCodes(),
+                "configuration.md", ConfigurationPage.text(read("bin/programs")),
+                "metrics.md", MetricsPage.text(),
+                "alarms.md", AlarmsPage.text(read("packaging/monitoring/rules.yaml")));
+    }
+
+    @Test
+    void thePagesAreThoseThatTheDeclarationsGive() throws IOException {
+        Map<String, String> pages = pages();
+        for (Map.Entry<String, String> page : pages.entrySet()) {
+            Path file = DIRECTORY.resolve(page.getKey());
+            if ("write".equals(System.getProperty("stator.reference"))) {
+                Files.writeString(file, page.getValue());
+            }
+            assertThat(file)
+                    .as("stale; rewrite it with%n  %s%n", REWRITE)
+                    .hasContent(page.getValue());
+        }
+        assertThat(DIRECTORY.toFile().list()).containsExactlyInAnyOrderElementsOf(pages.keySet());
+    }
+
+    @Test
+    void thePagesUseTheWordsOfTheFieldAndNameOnlyMetricsThatExist() throws IOException {
+        String all = String.join("\n", pages().values());
+        assertThat(found("`(stator_\\w+)", all))
+                .isSubsetOf(Stream.of(Metric.values()).map(Metric::exposedName).toList());
+    }
+
+    @Test
+    void everyCommandIsListedAndTheLaunchersKnowItsProgram() throws IOException {
+        List<String> ofTools = visible(ToolsCommand.declarations());
+        List<String> all = new ArrayList<>(List.of("help", "version"));
+        all.addAll(visible(StatorCommand.declarations()));
+        all.addAll(ofTools);
+        assertThat(CommandList.OF_STATOR.names()).containsExactlyInAnyOrderElementsOf(all);
+        for (String launcher : List.of("bin/programs", "packaging/stator.cmd")) {
+            assertThat(read(launcher).lines())
+                    .filteredOn(line -> line.contains("=tools"))
+                    .anySatisfy(line -> assertThat(line).contains(ofTools));
+        }
+    }
+
+    private static List<String> visible(CommandSpec program) {
+        return program.subcommands().values().stream()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .map(command -> command.getCommandName())
+                .toList();
+    }
+
+    @Test
+    void everyFlagHasASentenceAndTheHelpBreaksLinesAtSpacesOnly() {
+        for (CommandHelp help : commands.all()) {
+            String printed = help.spec().commandLine().getUsageMessage();
+            String name = help.spec().qualifiedName();
+            assertThat(printed.lines()).as(name).allMatch(line -> line.length() <= 100);
+            List<String> texts = new ArrayList<>(help.description());
+            Stream.of(help.arguments(), help.ownFlags(), help.connectionFlags(), help.exitCodes())
+                    .flatMap(List::stream)
+                    .forEach(row -> texts.add(row.text()));
+            assertThat(texts).as(name).allMatch(text -> text.endsWith("."));
+            assertThat(printed.replaceAll("\\s+", " ")).as(name).contains(texts);
+        }
+    }
+
+    @Test
+    void theScriptsReadExactlyTheVariablesThatAreDeclared() throws IOException {
+        StringBuilder scripts = new StringBuilder();
+        for (String script :
+                List.of(
+                        "stator",
+                        "bin/launch",
+                        "bin/programs",
+                        "bin/find-jdk",
+                        "packaging/stator",
+                        "packaging/stator.cmd",
+                        "packaging/image")) {
+            scripts.append(read(script));
+        }
+        assertThat(found("\\b(STATOR_[A-Z_]+)", scripts.toString()))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Variable.values()).map(Variable::name).toList());
+    }
+
+    @Test
+    void theCodeNamesOnlyDeclaredPropertiesAndVariablesAndLogsWhatAlarmsQuote() throws IOException {
+        String sources = mainSources().replaceAll("\"\\s*\\+\\s*\"", "");
+        assertThat(found("\"(stator\\.[\\w.]+)\"", sources))
+                .isSubsetOf(Stream.of(JavaProperty.values()).map(JavaProperty::key).toList());
+        assertThat(found("\\b(STATOR_[A-Z_]+)", sources))
+                .isSubsetOf(Stream.of(Variable.values()).map(Variable::name).toList());
+        assertThat(
+                        Stream.of(AlarmKind.values())
+                                .flatMap(kind -> kind.help().logMessages().stream()))
+                .isNotEmpty()
+                .allMatch(message -> sources.contains(message.replace("…", "{}")));
+    }
+
+    /** Returns them without the declarations of the alarms. */
+    private static String mainSources() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (String module : List.of("replication", "core", "storage", "server", "tools")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module + "/src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (!file.endsWith("AlarmKind.java")) {
+                        all.append(Files.readString(file));
+                    }
+                }
+            }
+        }
+        return all.toString();
+    }
+
+    private static String read(String file) throws IOException {
+        return Files.readString(ROOT.resolve(file));
+    }
+
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(each -> each.group(1))
+                .distinct()
+                .toList();
+    }
+}
