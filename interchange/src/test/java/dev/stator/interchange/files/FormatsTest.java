@@ -184,6 +184,18 @@ class FormatsTest {
     }
 
     @Test
+    void aCellWithAnyUsualSeparatorIsQuoted() throws Exception {
+        for (String text : List.of("a;=1+1", "a\t=1+1", "a,=1+1")) {
+            AttributesBuilder item = new AttributesBuilder(1);
+            item.put("id", new AttributeValue.S(text));
+            Sample sample = new Sample("id", List.of(item.toItem()));
+            for (char separator : ",\t;".toCharArray()) {
+                assertThat(sample.table(separator)).isEqualTo("id:S\n\"" + text + "\"\n");
+            }
+        }
+    }
+
+    @Test
     void whateverIsExportedIsImported() throws Exception {
         for (int seed = 0; seed < SEEDS; seed++) {
             Sample sample = Sample.of(seed);
