@@ -4,7 +4,9 @@ import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hook
 import { connect, isOperator, keyId, requiresKey, signOut } from './api/client.js';
 import { CLUSTER_PAGES, DATA_PAGES } from './pages.js';
 import { SignIn, SwitchAccount } from './sign-in.js';
-import { useLoad, useRoute } from './ui/hooks.js';
+import { useAddress } from './ui/address.js';
+import { restart } from './ui/edits.js';
+import { useLoad } from './ui/hooks.js';
 import { html } from './ui/html.js';
 import { button, empty, failure, heading, shownModule } from './ui/parts.js';
 import { toggleTheme, useTheme } from './ui/theme.js';
@@ -31,7 +33,7 @@ function Account() {
   return html`<footer>
     <p class="muted">${requiresKey() ? `Key ${id}` : `Account ${/^\d{12}$/.test(id) ? id : '123456789012'}`}</p>
     <div class="row">
-      ${requiresKey() ? button('Sign out', () => (signOut(), location.reload())) : button('Switch', () => setSwitches(true))}
+      ${requiresKey() ? button('Sign out', () => restart(signOut)) : button('Switch', () => setSwitches(true))}
       ${button(theme === 'dark' ? 'Light' : 'Dark', toggleTheme)}
     </div>
     ${switches && h(SwitchAccount, { onClose: () => setSwitches(false) })}
@@ -42,7 +44,7 @@ function Account() {
 function Frame({ operates }) {
   const clusterPages = operates ? CLUSTER_PAGES : [];
   const pages = [...clusterPages, ...DATA_PAGES];
-  const [name = pages[0].name, ...path] = useRoute();
+  const [name = pages[0].name, ...path] = useAddress().path;
   const page = pages.find((each) => each.name === name);
   const [showsMenu, setShowsMenu] = useState(false);
   const main = useRef(/** @type {HTMLElement | null} */ (null));

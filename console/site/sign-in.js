@@ -1,15 +1,13 @@
 import { useState } from 'preact/hooks';
 import { signIn } from './api/client.js';
 import { dialog } from './ui/dialog.js';
+import { restart } from './ui/edits.js';
 import { useAction } from './ui/hooks.js';
 import { html } from './ui/html.js';
 import { failure, field, input, notice, onSubmit } from './ui/parts.js';
 
-/**
- * Loading the page anew leaves nothing of the last key's data in it.
- * @param {import('./api/signature.js').AccessKey} key
- */
-const enter = (key) => signIn(key).then(() => location.reload());
+/** @param {import('./api/signature.js').AccessKey} key */
+const enter = (key) => restart(() => signIn(key));
 
 /** @param {{refusal: unknown}} props why the key of this tab does not work */
 export function SignIn({ refusal }) {

@@ -81,8 +81,9 @@ test('stored text stays text, and an edit changes only what was edited', async (
   await type(page, (await editorText(page)).replace('"008"', '"009"'));
   await api('PutItem', { TableName: 'things', Item: AWKWARD });
   await press(page, 'Save');
-  await see(page, 'Somebody has changed');
+  await see(page, 'Someone has changed');
   await page.keyboard.press('Escape');
+  await press(page, 'Discard');
   assert.deepEqual(await stored('things', 'awkward'), AWKWARD);
 });
 
@@ -100,7 +101,7 @@ test('an item is created, never over another, and deleted', async () => {
     .filter({ has: page.getByText('new', { exact: true }) })
     .getByText('Open')
     .click();
-  await press(page, 'Delete…');
+  await press(page, 'Delete');
   await press(page, 'Delete item');
   await see(page, 'The item is deleted');
   assert.equal(await stored('things', 'new'), undefined);
@@ -114,7 +115,7 @@ test('the stream shows old records and new ones', async () => {
   await api('PutItem', { TableName: 'things', Item: { id: { S: 'as it comes' } } });
   await see(page, 'as it comes');
   await page.getByRole('button', { name: 'Open' }).first().click();
-  await see(page, '{ "S": "as it comes" }');
+  assert.match(await editorText(page), /{ "S": "as it comes" }/);
   await press(page, 'Close');
 });
 
@@ -145,10 +146,10 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
 
   await visit(page, 'tables/numbered/items');
   await press(page, 'Add filter');
-  await page.getByLabel('Attribute').fill('n');
+  await page.getByLabel('Attribute name').fill('n');
   await page.getByLabel('Condition').selectOption('>=');
   await page.getByLabel('Type').selectOption('N');
-  await page.getByLabel('Value').fill('32');
+  await page.getByLabel('Value', { exact: true }).fill('32');
   await press(page, 'Run');
   await until(async () => (await column(3))[0] === '32');
   await press(page, 'Next');
@@ -160,17 +161,17 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
   await press(page, 'Query');
   await page.getByLabel('id (String)').fill('a');
   await page.getByLabel('n (Number)').selectOption('<');
-  await page.getByLabel('Value').fill('2');
-  await page.getByLabel('Descending').check();
+  await page.getByLabel('Value', { exact: true }).fill('2');
+  await page.getByLabel('Sort descending').check();
   await press(page, 'Run');
-  await see(page, '2 items');
+  await see(page, 'Items returned (2)');
   assert.deepEqual(await column(3), ['1', '0']);
 
   await visit(page, 'partiql');
   await type(page, `SELECT n FROM "numbered" WHERE id = 'a'`);
   await press(page, 'Run');
   await press(page, 'Next');
-  await see(page, 'Page 2 · 10 items');
+  await see(page, 'Items returned (10)');
 });
 
 test('a page that the server did not send comes with a reload', async () => {
@@ -185,7 +186,8 @@ test('a backup is created, and restored into a new table', async () => {
   await visit(page, 'tables/copies/backups');
   await press(page, 'Create backup');
   await press(page, 'Create');
-  await press(page, 'Restore…');
+  await press(page, 'Restore');
+  await page.getByRole('dialog').waitFor();
   await press(page, 'Restore');
   await page.getByRole('cell', { name: MARKUP }).waitFor();
   assert.deepEqual(await stored('copies-restored', 'awkward'), AWKWARD);
@@ -194,13 +196,13 @@ test('a backup is created, and restored into a new table', async () => {
 test('a table is created, and deleted once its name is typed', async () => {
   await visit(page, 'tables');
   await press(page, 'Create table');
-  await page.getByLabel('Name').fill('short-lived');
+  await page.getByLabel('Table name').fill('short-lived');
   await page.getByLabel('Partition key').fill(MARKUP);
   await page.keyboard.press('Enter');
   await see(page, 'There are no items yet');
   await visit(page, 'tables/short-lived/details');
-  await press(page, 'Delete table…');
-  await page.getByLabel("Type the table's name").fill('short-lived');
+  await press(page, 'Delete table');
+  await page.getByLabel('To confirm').fill('short-lived');
   await page.keyboard.press('Enter');
   await until(async () => !(await api('ListTables', {})).TableNames.includes('short-lived'));
 });

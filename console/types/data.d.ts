@@ -25,16 +25,24 @@ interface Throughput {
   WriteCapacityUnits: number;
 }
 
-interface Index {
+/** What tables and global indexes have in common. */
+interface HasThroughput {
+  ProvisionedThroughput?: Throughput;
+  OnDemandThroughput?: { MaxReadRequestUnits?: number; MaxWriteRequestUnits?: number };
+  WarmThroughput?: { ReadUnitsPerSecond?: number; WriteUnitsPerSecond?: number };
+}
+
+interface Index extends HasThroughput {
   IndexName: string;
   KeySchema: KeySchema;
   Projection: { ProjectionType: string; NonKeyAttributes?: string[] };
   IndexStatus?: string;
+  Backfilling?: boolean;
   ItemCount?: number;
   IndexSizeBytes?: number;
 }
 
-interface Table {
+interface Table extends HasThroughput {
   TableName: string;
   TableArn: string;
   TableStatus: string;
@@ -44,12 +52,13 @@ interface Table {
   ItemCount: number;
   TableSizeBytes: number;
   BillingModeSummary?: { BillingMode: string };
-  ProvisionedThroughput: Throughput;
   GlobalSecondaryIndexes?: Index[];
   LocalSecondaryIndexes?: Index[];
   StreamSpecification?: { StreamEnabled: boolean; StreamViewType: string };
   LatestStreamArn?: string;
   DeletionProtectionEnabled?: boolean;
+  TableClassSummary?: { TableClass: string };
+  SSEDescription?: { KMSMasterKeyArn?: string };
 }
 
 interface ItemPage {
@@ -98,7 +107,13 @@ interface DataAnswers {
   UpdateTable: object;
   DeleteTable: object;
   DescribeTimeToLive: { TimeToLiveDescription: { TimeToLiveStatus: string; AttributeName?: string } };
-  ListTagsOfResource: { Tags?: { Key: string; Value: string }[] };
+  UpdateTimeToLive: object;
+  ListTagsOfResource: { Tags?: { Key: string; Value: string }[]; NextToken?: string };
+  TagResource: object;
+  UntagResource: object;
+  GetResourcePolicy: { Policy: string };
+  PutResourcePolicy: object;
+  DeleteResourcePolicy: object;
   Scan: ItemPage;
   Query: ItemPage;
   ExecuteStatement: ItemPage;
@@ -110,7 +125,7 @@ interface DataAnswers {
   DescribeContinuousBackups: { ContinuousBackupsDescription: { PointInTimeRecoveryDescription: Recovery } };
   UpdateContinuousBackups: object;
   RestoreTableToPointInTime: object;
-  DescribeContributorInsights: { ContributorInsightsStatus: string };
+  DescribeContributorInsights: { ContributorInsightsStatus: string; ContributorInsightsMode?: string };
   UpdateContributorInsights: object;
   ListBackups: { BackupSummaries: BackupSummary[]; LastEvaluatedBackupArn?: string };
   CreateBackup: object;

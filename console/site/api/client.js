@@ -46,6 +46,7 @@ export async function connect() {
 }
 
 export const requiresKey = () => settings.RequiresKey;
+export const region = () => settings.Region;
 export const keyId = () => key?.id;
 export const serverMillis = () => Date.now() + clockOffsetMillis;
 
@@ -64,7 +65,7 @@ export async function signIn(candidate) {
   sessionStorage.setItem(STORED_KEY, JSON.stringify(candidate));
 }
 
-export const signOut = () => sessionStorage.removeItem(STORED_KEY);
+export const signOut = () => sessionStorage.clear();
 
 /** @param {string} path @param {RequestInit} options */
 async function send(path, options) {
@@ -100,7 +101,9 @@ const jsonHeaders = (target) => ({ 'content-type': 'application/x-amz-json-1.0',
 
 /** @param {string} target @param {object} request @param {AbortSignal} [signal] */
 async function callTarget(target, request, signal) {
-  return (await post('/', jsonHeaders(target), new TextEncoder().encode(JSON.stringify(request)), { signal })).json();
+  const response = await post('/', jsonHeaders(target), new TextEncoder().encode(JSON.stringify(request)), { signal });
+  // TagResource and UntagResource answer without a body.
+  return JSON.parse((await response.text()) || '{}');
 }
 
 /** @type {<K extends keyof DataAnswers>(operation: K, request?: object) => Promise<DataAnswers[K]>} */

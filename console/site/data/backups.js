@@ -2,13 +2,14 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/client.js';
+import { go } from '../ui/address.js';
 import { dialog } from '../ui/dialog.js';
 import { bytes, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { button, card, field, heading, input, shown, status } from '../ui/parts.js';
-import { NAME_RULE } from './create-table.js';
+import { NAME_RULE } from './keys.js';
 
 /** @param {string | undefined} TableName @param {AbortSignal} signal */
 async function listBackups(TableName, signal) {
@@ -45,7 +46,7 @@ export function NameDialog({ title, label, verb, suggested, more, act, onClose }
 }
 
 /** @param {string} name */
-export const openTable = (name) => () => (location.hash = `#/tables/${name}`);
+export const openTable = (name) => () => go(`#/tables/${name}`);
 
 /** @param {{table?: string}} props */
 export function BackupList({ table }) {
@@ -56,7 +57,7 @@ export function BackupList({ table }) {
     const act = (/** @type {string} */ BackupName) =>
       call('CreateBackup', { TableName: table, BackupName }).then(backups.reload);
     const suggested = `${table}-${time(Date.now() / 1000).slice(0, 10)}`;
-    setAsked(h(NameDialog, { title: 'Create backup', label: 'Name', verb: 'Create', suggested, act, onClose }));
+    setAsked(h(NameDialog, { title: 'Create backup', label: 'Backup name', verb: 'Create', suggested, act, onClose }));
   };
   const restore = (/** @type {BackupSummary} */ { BackupArn, BackupName, TableName }) => {
     const act = (/** @type {string} */ name) =>
@@ -64,7 +65,7 @@ export function BackupList({ table }) {
     setAsked(
       h(NameDialog, {
         title: `Restore ${BackupName}`,
-        label: 'New table',
+        label: 'Name of the new table',
         verb: 'Restore',
         suggested: `${TableName}-restored`,
         act,
@@ -89,7 +90,7 @@ export function BackupList({ table }) {
         StatorWarning && html`<div>Warning: ${visible(StatorWarning, 1000)}</div>`,
       ],
     },
-    { title: 'Made by', cell: (backup) => words(backup.BackupType) },
+    { title: 'Type', cell: (backup) => words(backup.BackupType) },
     { title: 'Created', cell: (backup) => time(backup.BackupCreationDateTime) },
     { title: 'Size', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },
     {
@@ -97,18 +98,20 @@ export function BackupList({ table }) {
       kind: 'actions',
       cell: (backup) =>
         backup.BackupStatus === 'AVAILABLE' &&
-        html`<button type="button" class="link" onClick=${() => restore(backup)}>Restore…</button>
-          ${backup.BackupType === 'USER' && html`<button type="button" class="link" onClick=${() => remove(backup)}>Delete…</button>`}`,
+        html`<button type="button" class="link" onClick=${() => restore(backup)}>Restore</button>
+          ${backup.BackupType === 'USER' && html`<button type="button" class="link" onClick=${() => remove(backup)}>Delete</button>`}`,
     },
   ];
   const filter = {
     label: 'Find a backup',
     text: (/** @type {BackupSummary} */ backup) => `${backup.BackupName} ${backup.TableName}`,
   };
-  const list = shown(backups, (rows) => listing({ columns, rows, filter, whenEmpty: 'There are no backups.' }));
+  const list = shown(backups, (rows) =>
+    listing({ columns, rows, filter, isStacked: true, whenEmpty: 'There are no backups.' }),
+  );
   return [
     table
-      ? card('Backups', list, button('Create backup', create, { kind: 'primary' }))
+      ? card('On-demand backups', list, button('Create backup', create, { kind: 'primary' }))
       : html`<section class="card">${list}</section>`,
     asked,
   ];
@@ -116,7 +119,10 @@ export function BackupList({ table }) {
 
 export default function Backups() {
   return [
-    heading('Backups', "Of all tables, also of deleted ones. A table's own page creates one."),
+    heading(
+      'Backups',
+      'The backups of all tables, including deleted ones. To create one, open the Backups tab of a table.',
+    ),
     h(BackupList, { table: undefined }),
   ];
 }

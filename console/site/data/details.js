@@ -1,86 +1,90 @@
-// The settings of a table.
+// The settings of a table, and what empties and deletes it.
 import { h } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { call } from '../api/client.js';
-import { indexesOf } from '../items/search.js';
-import { dialog } from '../ui/dialog.js';
-import { bytes, count, time, visible, words } from '../ui/format.js';
-import { grid } from '../ui/grid.js';
-import { useAction, useLoad } from '../ui/hooks.js';
+import { emptyTable } from '../items/batches.js';
+import { useProgress } from '../items/progress.js';
+import { go } from '../ui/address.js';
+import { counted, time } from '../ui/format.js';
+import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, facts, failure, field, input, shown, status } from '../ui/parts.js';
-import { billing, keySummary } from './table.js';
+import { button, card, facts, notice, shown } from '../ui/parts.js';
+import { ConfirmByName } from './confirm.js';
+import { useSettingsDialog } from './edit-settings.js';
+import { keySummary } from './keys.js';
+import { SETTINGS } from './settings.js';
 
-/** @param {Table} table @returns {import('../ui/grid.js').Column<Index>[]} */
-const indexColumns = (table) => [
-  { title: 'Name', cell: (index) => index.IndexName },
-  { title: 'Kind', cell: (index) => (table.LocalSecondaryIndexes?.includes(index) ? 'Local' : 'Global') },
-  { title: 'Status', cell: (index) => status(index.IndexStatus ?? table.TableStatus) },
-  { title: 'Key', cell: (index) => keySummary(table, index.KeySchema) },
-  {
-    title: 'Projection',
-    kind: 'text',
-    cell: ({ Projection }) => visible(Projection.NonKeyAttributes?.join(', ') ?? words(Projection.ProjectionType)),
-  },
-  { title: 'Items', kind: 'number', cell: (index) => count(index.ItemCount) },
-  { title: 'Size', kind: 'number', cell: (index) => bytes(index.IndexSizeBytes) },
-];
+/** @import {TabProps} from './table.js' */
 
-/** @param {{TableName: string}} props */
-function Insights({ TableName }) {
-  const insights = useLoad(() => call('DescribeContributorInsights', { TableName }), []);
-  const action = useAction();
-  return shown(insights, ({ ContributorInsightsStatus }) => {
-    const isOn = ContributorInsightsStatus.startsWith('ENABL');
-    const request = { TableName, ContributorInsightsAction: isOn ? 'DISABLE' : 'ENABLE' };
-    const turn = () => action.run(() => call('UpdateContributorInsights', request).then(insights.reload));
-    return html`${isOn ? 'On' : 'Off'} · <button type="button" class="link" onClick=${turn}>Turn ${isOn ? 'off' : 'on'}</button>${failure(action.error)}`;
-  });
+/** @param {{table: Table, setting: import('./settings.js').Setting<any>, onEdit: () => void}} props */
+function SettingRow({ table, setting, onEdit }) {
+  const value = useLoad(async () => setting.read({ table }), []);
+  useEffect(() => (value.isPartial === undefined ? undefined : value.reload()), [table]);
+  return html`<dt>${setting.title}</dt>
+    <dd>${shown(value, setting.summary)}</dd>
+    <dd><button type="button" class="link" aria-label="Edit ${setting.title}" onClick=${onEdit}>Edit</button></dd>`;
 }
 
-/** @param {import('./table.js').TabProps} props */
-export default function Details({ table }) {
-  const { TableName, TableArn, StreamSpecification: stream } = table;
-  const expiry = useLoad(() => call('DescribeTimeToLive', { TableName }), [table.TableStatus]);
-  const tags = useLoad(() => call('ListTagsOfResource', { ResourceArn: TableArn }), [table.TableStatus]);
-  const [confirmation, setConfirmation] = useState(/** @type {string | undefined} */ (undefined));
-  const settings = facts([
-    ['ARN', html`<code>${TableArn}</code>`],
+/** @param {TabProps} props */
+function Removal({ table, onChange }) {
+  const { TableName: name, DeletionProtectionEnabled: isProtected } = table;
+  const [asked, setAsked] = useState(/** @type {View} */ (undefined));
+  const progress = useProgress('deletion', 'deleted');
+  const onClose = () => setAsked(undefined);
+  const deleteItems = async (/** @type {import('../items/batches.js').Control} */ control) => {
+    const { deleted, isEmpty } = await emptyTable(table, control).finally(onChange);
+    const why = control.signal.aborted
+      ? 'You stopped it, and items remain.'
+      : 'Items that were written meanwhile remain.';
+    return notice(
+      `Deleted ${counted(deleted, 'item')}. ${isEmpty ? 'The table is empty.' : why}`,
+      isEmpty ? 'good' : 'warn',
+    );
+  };
+  const askToEmpty = () => {
+    const warning = html`This deletes every item of <strong>${name}</strong>. It runs for as long as this page is open.`;
+    const act = async () => void progress.start(deleteItems, table.ItemCount);
+    setAsked(h(ConfirmByName, { verb: 'Empty table', name, warning, act, onClose }));
+  };
+  const askToDelete = () => {
+    const warning = html`This deletes <strong>${name}</strong> with all its items and indexes.`;
+    const act = () => call('DeleteTable', { TableName: name }).then(() => go('#/tables'));
+    setAsked(h(ConfirmByName, { verb: 'Delete table', name, warning, act, onClose }));
+  };
+  return html`<div class="padded">
+    <div class="removal">
+      <p>Delete all items. The settings and indexes stay, and a stream records each deletion.</p>
+      ${button('Empty table', askToEmpty, { disabled: progress.busy })}
+    </div>
+    ${progress.view}
+    <div class="removal">
+      <p>${isProtected ? 'To delete the table, turn off deletion protection first.' : 'Delete the table with its items and indexes. Its backups stay.'}</p>
+      ${button('Delete table', askToDelete, { disabled: isProtected || progress.busy })}
+    </div>
+    ${asked}
+  </div>`;
+}
+
+/** @param {TabProps} props */
+export default function Details({ table, onChange }) {
+  const editor = useSettingsDialog(onChange);
+  /** @type {[string, View][]} */
+  const general = [
+    ['Partition key', keySummary(table, table.KeySchema, 'HASH')],
+    ['Sort key', keySummary(table, table.KeySchema, 'RANGE')],
     ['Created', time(table.CreationDateTime)],
-    ['Key', keySummary(table, table.KeySchema)],
-    ['Capacity', billing(table)],
-    ['Stream', stream?.StreamEnabled ? words(stream.StreamViewType) : 'Off'],
-    ['Time to live', shown(expiry, ({ TimeToLiveDescription: { AttributeName } }) => visible(AttributeName ?? 'Off'))],
-    ['Counting of hot keys', h(Insights, { TableName })],
-    ['Deletion protection', table.DeletionProtectionEnabled ? 'On' : 'Off'],
-    [
-      'Tags',
-      shown(tags, ({ Tags = [] }) =>
-        Tags.length === 0
-          ? 'None'
-          : Tags.map((tag) => html`<bdi class="chip">${visible(`${tag.Key} = ${tag.Value}`)}</bdi>`),
-      ),
-    ],
-  ]);
-  return html`
-    ${card(
-      'Settings',
-      settings,
-      button('Delete table…', () => setConfirmation('')),
-    )}
-    ${card('Indexes', grid(indexColumns(table), indexesOf(table), 'The table has no secondary indexes.'))}
-    ${
-      confirmation !== undefined &&
-      dialog({
-        title: 'Delete table',
-        content: html`<p>This deletes <strong>${TableName}</strong> with all its items and indexes.</p>
-          ${field("Type the table's name to confirm", input(confirmation, setConfirmation))}`,
-        verb: 'Delete table',
-        act: () => call('DeleteTable', { TableName }).then(() => (location.hash = '#/tables')),
-        isDangerous: true,
-        isIncomplete: confirmation !== TableName,
-        onClose: () => setConfirmation(undefined),
-      })
-    }
-  `;
+    ['Table ARN', html`<code>${table.TableArn}</code>`],
+  ];
+  if (table.StreamSpecification?.StreamEnabled) {
+    general.push(['Latest stream ARN', html`<code>${table.LatestStreamArn}</code>`]);
+  }
+  const rows = SETTINGS.map((setting) =>
+    h(SettingRow, { table, setting, onEdit: () => editor.edit({ table }, [setting]) }),
+  );
+  return [
+    card('General information', facts(general)),
+    card('Settings', html`<dl class="settings">${rows}</dl>`),
+    card('Empty or delete', h(Removal, { table, onChange })),
+    editor.view,
+  ];
 }

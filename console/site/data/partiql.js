@@ -1,21 +1,50 @@
-import { useState } from 'preact/hooks';
-import { call } from '../api/client.js';
+import { h } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { call, isError } from '../api/client.js';
+import { CopyAsCode } from '../items/code-dialog.js';
 import { itemGrid, itemViewer } from '../items/item-grid.js';
 import { keyNames } from '../items/values.js';
+import { addressOf, go, useAddress } from '../ui/address.js';
 import { editor } from '../ui/editor.js';
-import { count, counted, rate } from '../ui/format.js';
-import { pager } from '../ui/grid.js';
+import { ask, guard } from '../ui/edits.js';
+import { hint } from '../ui/form.js';
+import { count, rate, time, visible } from '../ui/format.js';
+import { listing, pager } from '../ui/grid.js';
 import { useAction } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { failure, heading, notice, onSubmit } from '../ui/parts.js';
+import { badge, button, card, failure, heading, notice, onSubmit } from '../ui/parts.js';
+import { forgetRuns, pastRuns, remember, STATEMENT_CHARACTERS_MAX } from './statements.js';
 
 /** @typedef {{statement: string, tokens: string[], items: Item[], keys: string[], next?: string, units: number}} Result */
 
 const PAGE_ITEMS = 50;
 const CALLS_PER_PAGE_MAX = 40;
+const DISCARD_STATEMENT = {
+  title: 'Discard your PartiQL statement?',
+  text: 'It has not run, so it is not in the history.',
+  stay: 'Keep it',
+  leave: 'Discard',
+};
 
-/** Outlives the page, so that a look at a table does not lose the statement. */
-let lastText = '';
+/** The editor's text outlives the page, so that a look at a table does not lose it. */
+const draft = { text: '', isEdited: false };
+const isUnsaved = () => draft.isEdited && draft.text.trim() !== '';
+guard({ isUnsaved, scope: 'tab', question: DISCARD_STATEMENT });
+
+/** @param {string} statement */
+const isSelect = (statement) => /^\s*select\b/i.test(statement);
+
+/**
+ * The API takes an unknown first word for an expression, and its message is about that.
+ * @param {string} statement
+ * @param {unknown} error
+ */
+function explained(statement, error) {
+  const word = /^\s*([a-z]\w*)/i.exec(statement)?.[1];
+  return word && !/^(select|insert|update|delete|from|exists)$/i.test(word) && isError(error, 'ValidationException')
+    ? new Error(`A statement begins with SELECT, INSERT, UPDATE or DELETE, not with "${word}".`)
+    : error;
+}
 
 /**
  * Only a SELECT has further pages, so no write is repeated.
@@ -48,40 +77,110 @@ async function keysIn(statement, item) {
   return keyNames(described?.Table.KeySchema ?? []).filter((key) => Object.hasOwn(item, key));
 }
 
+/** @param {{result: Result, turn: (tokens: string[]) => void}} props */
+function Outcome({ result: { statement, tokens, items, keys, next, units }, turn }) {
+  const [opened, setOpened] = useState(/** @type {Item | undefined} */ (undefined));
+  if (items.length === 0 && /^\s*(insert|update|delete)\b/i.test(statement)) {
+    return notice(`The statement succeeded. Write capacity units: ${rate(units)}`, 'good');
+  }
+  return html`<section class="card" aria-label="Items">
+    <header><h2>Items returned (${count(items.length)})</h2><code class="value muted">${visible(statement)}</code></header>
+    ${itemGrid(items, keys, setOpened, next ? 'No item matches so far. Choose Next to continue.' : 'No item matches.')}
+    ${pager(
+      `Page ${count(tokens.length + 1)} · Capacity units: ${rate(units)}`,
+      tokens.length > 0 && (() => turn(tokens.slice(0, -1))),
+      next !== undefined && (() => turn([...tokens, next])),
+    )}
+    ${opened && itemViewer('Item', [['DynamoDB JSON', opened]], () => setOpened(undefined))}
+  </section>`;
+}
+
+/** @param {{onChoose: (statement: string) => void}} props */
+function History({ onChoose }) {
+  const [, redraw] = useState({});
+  const rows = pastRuns();
+  /** @type {import('../ui/grid.js').Column<import('./statements.js').Run>[]} */
+  const columns = [
+    {
+      title: 'Statement',
+      kind: 'text',
+      cell: (run) => html`<code>${visible(run.statement.replace(/\s+/g, ' '))}</code>`,
+    },
+    { title: 'Status', cell: (run) => (run.hasFailed ? badge('Failed', 'bad') : badge('Succeeded', 'good')) },
+    { title: 'Last run', cell: (run) => time(run.seconds) },
+    {
+      title: 'Actions',
+      kind: 'actions',
+      cell: (run) => button('Edit', () => onChoose(run.statement), { kind: 'link' }),
+    },
+  ];
+  return card(
+    'History',
+    listing({ columns, rows, isStacked: true, whenEmpty: 'The statements that you run appear here.' }),
+    rows.length > 0 && button('Clear history', () => (forgetRuns(), redraw({}))),
+  );
+}
+
 /** @param {import('../pages.js').PageProps} props */
 export default function PartiQL({ path: [table] }) {
-  const [text, setText] = useState(table ? `SELECT * FROM "${table}"` : lastText);
+  const { hash, parameters, memory } = useAddress();
+  const [, redraw] = useState({});
   const [result, setResult] = useState(/** @type {Result | undefined} */ (undefined));
-  const [opened, setOpened] = useState(/** @type {Item | undefined} */ (undefined));
   const action = useAction();
-  lastText = text;
+  const write = (/** @type {string} */ text, isEdited = false) =>
+    redraw({ ...Object.assign(draft, { text, isEdited }) });
+  const asked = parameters.get('statement') ?? '';
+  const offered = asked || (table ? `SELECT * FROM "${table}"` : '');
+  const path = hash.split('?')[0];
   const run = (/** @type {string} */ statement, /** @type {string[]} */ tokens) =>
     action.run(async () => {
-      setResult((last) => (last?.statement === statement && /^\s*select\b/i.test(statement) ? last : undefined));
-      setResult(await execute(statement, tokens));
+      setResult((last) => (last?.statement === statement && isSelect(statement) ? last : undefined));
+      let hasFailed = true;
+      try {
+        setResult(await execute(statement, tokens));
+        hasFailed = false;
+      } catch (error) {
+        throw explained(statement, error);
+      } finally {
+        if (tokens.length === 0 && statement.length <= STATEMENT_CHARACTERS_MAX) {
+          remember(statement, hasFailed);
+          draft.isEdited &&= draft.text !== statement;
+        }
+      }
     });
-  const show = (/** @type {Result} */ { statement, tokens, items, keys, next, units }) =>
-    items.length === 0 && /^\s*(insert|update|delete)\b/i.test(statement)
-      ? notice(`Done, for ${rate(units)} write units.`, 'good')
-      : html`<section class="card" aria-label="Items">
-          ${itemGrid(items, keys, setOpened, next ? 'No item matches so far. Next reads on.' : 'No item matches.')}
-          ${pager(
-            `Page ${count(tokens.length + 1)} · ${counted(items.length, 'item')} · ${rate(units)} capacity units`,
-            tokens.length > 0 && (() => run(statement, tokens.slice(0, -1))),
-            next !== undefined && (() => run(statement, [...tokens, next])),
-          )}
-        </section>`;
+  // An address runs only a SELECT, so that neither a link nor a reload writes.
+  useLayoutEffect(() => {
+    if (offered && !isUnsaved()) {
+      write(offered);
+    }
+    if (isSelect(asked)) {
+      run(asked, memory ?? []);
+    }
+  }, [asked, memory]);
+  const submit = () =>
+    isSelect(draft.text) && draft.text.length <= STATEMENT_CHARACTERS_MAX
+      ? go(addressOf(path, { statement: draft.text }), [])
+      : (write(draft.text, true), go(path), run(draft.text, []));
+  const choose = async (/** @type {string} */ statement) => {
+    if (!isUnsaved() || (await ask(DISCARD_STATEMENT))) {
+      write(statement);
+      scrollTo(0, 0);
+    }
+  };
+  const onChange = (/** @type {string} */ text) => write(text, true);
   return html`
-    ${heading('PartiQL', 'One SELECT, INSERT, UPDATE or DELETE at a time.')}
-    <form class="card padded" onSubmit=${onSubmit(() => run(text, []))}>
-      ${editor({ label: 'Statement', language: 'partiql', text, onChange: setText })}
+    ${heading('PartiQL editor', 'Runs one SELECT, INSERT, UPDATE or DELETE statement at a time.')}
+    <form class="card padded" onSubmit=${onSubmit(submit)}>
+      ${editor({ label: 'Statement', language: 'partiql', text: draft.text, onChange })}
+      ${hint(html`Ctrl-Enter runs it. Example: <code>SELECT * FROM "music" WHERE artist = 'Acme'</code>`)}
       <div class="row">
-        <button class="primary" aria-busy=${action.busy} disabled=${!text.trim()}>Run</button>
-        <span class="muted">Ctrl-Enter runs. Example: <code>SELECT * FROM "music" WHERE artist = 'Acme'</code></span>
+        <button class="primary" aria-busy=${action.busy} disabled=${!draft.text.trim()}>Run</button>
+        ${table && button('Scan table', () => choose(`SELECT * FROM "${table}"`))}
+        <span class="grow"></span>
+        ${h(CopyAsCode, { operation: 'ExecuteStatement', request: () => ({ Statement: draft.text }) })}
       </div>
     </form>
-    ${failure(action.error)}
-    ${opened && itemViewer('Item', [['DynamoDB JSON', opened]], () => setOpened(undefined))}
-    ${result && show(result)}
+    ${failure(action.error)} ${result && h(Outcome, { result, turn: (tokens) => action.busy || go(hash, tokens) })}
+    ${h(History, { onChoose: choose })}
   `;
 }

@@ -1,15 +1,16 @@
 // A table's stream, as it comes.
 import { useEffect, useState } from 'preact/hooks';
-import { call, isError } from '../api/client.js';
+import { isError } from '../api/client.js';
 import { itemViewer, valueCell } from '../items/item-grid.js';
 import { StreamReader } from '../items/stream-reader.js';
 import { attribute, isSame } from '../items/values.js';
 import { counted, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { pause, useAction } from '../ui/hooks.js';
+import { pause } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, button, card, choice, empty, failure } from '../ui/parts.js';
-import { FULL_STREAM } from './create-table.js';
+import { useSettingsDialog } from './edit-settings.js';
+import { STREAM } from './settings.js';
 
 const RECORDS_MAX = 500;
 const CHANGES_MAX = 8;
@@ -55,8 +56,8 @@ const recordViewer = ({ eventName, dynamodb: { Keys, OldImage, NewImage } }, onC
     words(eventName),
     [
       ['Key', OldImage || NewImage ? undefined : Keys],
-      ['Before', OldImage],
-      ['After', NewImage],
+      ['Old image', OldImage],
+      ['New image', NewImage],
     ],
     onClose,
   );
@@ -100,26 +101,32 @@ function useRecords(arn, start, isPaused) {
 export default function Stream({ table, onChange }) {
   const [start, setStart] = useState('LATEST');
   const [isPaused, setPaused] = useState(false);
-  const action = useAction();
+
   const arn = table.StreamSpecification?.StreamEnabled ? table.LatestStreamArn : undefined;
   const { records, total, error, restart } = useRecords(arn, start, isPaused);
   const [opened, setOpened] = useState(/** @type {StreamRecord | undefined} */ (undefined));
+  const editor = useSettingsDialog(onChange);
+  const edit = button('Edit stream', () => editor.edit({ table }, [STREAM]));
   if (!arn) {
-    const enable = () =>
-      action.run(() =>
-        call('UpdateTable', { TableName: table.TableName, StreamSpecification: FULL_STREAM }).then(onChange),
-      );
-    return card(
-      'Stream',
-      [failure(action.error), empty('The table has no stream.')],
-      button('Turn the stream on', enable, { kind: 'primary' }),
-    );
+    return [
+      card(
+        'Stream',
+        empty('The stream is off. While it is on, it records every change of an item for 24 hours.'),
+        edit,
+      ),
+      editor.view,
+    ];
   }
-  return card(
+  const list = card(
     total > RECORDS_MAX ? `The last ${RECORDS_MAX} of ${counted(total, 'record')}` : counted(total, 'record'),
     [
       failure(error),
-      listing({ columns: columns(setOpened), rows: records, whenEmpty: isPaused ? 'Paused.' : 'Waiting for changes…' }),
+      listing({
+        columns: columns(setOpened),
+        rows: records,
+        isStacked: true,
+        whenEmpty: isPaused ? 'Paused.' : 'Waiting for changes…',
+      }),
       opened && recordViewer(opened, () => setOpened(undefined)),
     ],
     [
@@ -129,6 +136,8 @@ export default function Stream({ table, onChange }) {
         ['TRIM_HORIZON', 'From the oldest'],
       ]),
       button(isPaused ? 'Resume' : 'Pause', () => setPaused(!isPaused)),
+      edit,
     ],
   );
+  return [list, editor.view];
 }

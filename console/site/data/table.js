@@ -2,44 +2,34 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/client.js';
-import { keyNames, keyType } from '../items/values.js';
-import { bytes, count, counted, visible } from '../ui/format.js';
+import { bytes, counted } from '../ui/format.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { empty, heading, shown, shownModule, status } from '../ui/parts.js';
+import { isSettled } from './capacity.js';
+import { keySummary } from './keys.js';
 
 /** @typedef {{table: Table, onChange: () => void}} TabProps */
 
 /** @type {{name: string, title: string, load: () => Promise<{default: import('preact').FunctionComponent<TabProps>}>}[]} */
 const TABS = [
   { name: 'items', title: 'Items', load: () => import('./items.js') },
+  { name: 'indexes', title: 'Indexes', load: () => import('./indexes.js') },
   { name: 'stream', title: 'Stream', load: () => import('./stream.js') },
   { name: 'files', title: 'Import and export', load: () => import('./transfer.js') },
   { name: 'backups', title: 'Backups', load: () => import('./recovery.js') },
-  { name: 'details', title: 'Details', load: () => import('./details.js') },
+  { name: 'details', title: 'Settings', load: () => import('./details.js') },
 ];
-
-/** @param {Table} table @param {KeySchema} schema */
-export const keySummary = (table, schema) =>
-  keyNames(schema).map(
-    (name) => html`<span class="chip"><bdi>${visible(name, 40)}</bdi> <small>${keyType(table, name)}</small></span>`,
-  );
-
-/** @param {Table} table */
-export const billing = ({ BillingModeSummary, ProvisionedThroughput: units }) =>
-  BillingModeSummary?.BillingMode === 'PAY_PER_REQUEST'
-    ? 'On demand'
-    : `${count(units.ReadCapacityUnits)} read, ${count(units.WriteCapacityUnits)} write units`;
 
 /** @param {{name: string, tab?: string}} props */
 export function TablePage({ name, tab = TABS[0].name }) {
-  const [isSettled, setSettled] = useState(false);
+  const [isChanging, setChanging] = useState(true);
   const describe = async () => {
     const { Table } = await call('DescribeTable', { TableName: name });
-    setSettled(Table.TableStatus === 'ACTIVE');
+    setChanging(!isSettled(Table));
     return Table;
   };
-  const table = useLoad(describe, [name], isSettled ? 10_000 : 1_000);
+  const table = useLoad(describe, [name], isChanging ? 1_000 : 10_000);
   const current = TABS.find((each) => each.name === tab) ?? TABS[0];
   const module = useLoad(current.load, [current.name]);
   const { value } = table;
@@ -47,7 +37,7 @@ export function TablePage({ name, tab = TABS[0].name }) {
     ${heading(
       html`<a href="#/tables">Tables</a> <span class="muted">/</span> ${name}`,
       value &&
-        html`${status(value.TableStatus)} ${keySummary(value, value.KeySchema)} about ${counted(value.ItemCount, 'item')}, ${bytes(value.TableSizeBytes)}`,
+        html`${status(value.TableStatus)} ${keySummary(value, value.KeySchema)} <span class="size">about ${counted(value.ItemCount, 'item')}, ${bytes(value.TableSizeBytes)}</span>`,
       value && html`<a class="button" href="#/partiql/${name}">PartiQL</a>`,
     )}
     <nav class="tabs" aria-label="Table">

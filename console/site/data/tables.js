@@ -2,13 +2,16 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call, isError } from '../api/client.js';
+import { indexesOf } from '../items/search.js';
 import { bytes, count, counted } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { pause, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { button, heading, shown, status } from '../ui/parts.js';
+import { CAPACITY, capacityOf } from './capacity.js';
 import { CreateTable } from './create-table.js';
-import { billing, keySummary, TablePage } from './table.js';
+import { keySummary } from './keys.js';
+import { TablePage } from './table.js';
 
 const DELETED = 'Deleted';
 const REFRESH_MILLIS = 3_000;
@@ -70,8 +73,10 @@ function TableList() {
   const columns = [
     { title: 'Name', cell: (name) => html`<a class="value" href="#/tables/${name}">${name}</a>` },
     { title: 'Status', cell: described((table) => status(table.TableStatus), true) },
-    { title: 'Key', cell: described((table) => keySummary(table, table.KeySchema)) },
-    { title: 'Capacity', cell: described(billing) },
+    { title: 'Partition key', cell: described((table) => keySummary(table, table.KeySchema, 'HASH')) },
+    { title: 'Sort key', cell: described((table) => keySummary(table, table.KeySchema, 'RANGE')) },
+    { title: 'Indexes', kind: 'number', cell: described((table) => indexesOf(table).length) },
+    { title: 'Capacity', cell: described((table) => CAPACITY.summary(capacityOf({ table }))) },
     { title: 'Items', kind: 'number', cell: described((table) => count(table.ItemCount)) },
     { title: 'Size', kind: 'number', cell: described((table) => bytes(table.TableSizeBytes)) },
   ];
@@ -84,9 +89,9 @@ function TableList() {
       button('Create table', () => setCreates(true), { kind: 'primary' }),
     )}
     <section class="card">
-      ${shown(names, (rows) => listing({ columns, rows, filter, whenEmpty: 'This account has no tables yet.' }))}
+      ${shown(names, (rows) => listing({ columns, rows, filter, isStacked: true, whenEmpty: 'This account has no tables yet.' }))}
     </section>
-    ${creates && h(CreateTable, { onClose: () => setCreates(false) })}
+    ${creates && h(CreateTable, { onClose: () => (setCreates(false), names.reload()) })}
   `;
 }
 

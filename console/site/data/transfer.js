@@ -1,15 +1,17 @@
 // Import and export of a file.
 import { h } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { CONVERTED_MIB_MAX, EXPORTED_MIB_MAX, exportTable, itemOf, readFile, writeAll } from '../items/files.js';
+import { useState } from 'preact/hooks';
+import { writeAll } from '../items/batches.js';
+import { CONVERTED_MIB_MAX, EXPORTED_MIB_MAX, exportTable, itemOf, readFile } from '../items/files.js';
 import { itemGrid } from '../items/item-grid.js';
+import { useProgress } from '../items/progress.js';
 import { keyNames } from '../items/values.js';
 import { count, counted, visible } from '../ui/format.js';
-import { useAction, useLoad } from '../ui/hooks.js';
+import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, checkbox, failure, field, notice, select, shown } from '../ui/parts.js';
+import { button, card, checkbox, field, notice, select, shown } from '../ui/parts.js';
 
-/** @import {Control, Messages} from '../items/files.js' */
+/** @import {Messages} from '../items/files.js' */
 
 const PREVIEW_ITEMS = 5;
 /** @type {[string, string][]} */
@@ -18,33 +20,9 @@ const ENCODINGS = ['', 'windows-1252', 'windows-1250', 'windows-1251', 'Shift_JI
   name || 'Unicode',
 ]);
 
-/** Runs a transfer, which stops when the user says so or leaves the page. */
-function useTransfer() {
-  const action = useAction();
-  const abort = useRef(new AbortController());
-  const [done, setDone] = useState(0);
-  const [outcome, setOutcome] = useState('');
-  useEffect(() => () => abort.current.abort(), []);
-  const start = (/** @type {(control: Control) => Promise<string>} */ transfer) =>
-    action.run(async () => {
-      abort.current = new AbortController();
-      setDone(0);
-      setOutcome('');
-      setOutcome(await transfer({ signal: abort.current.signal, onProgress: setDone }));
-    });
-  const view = action.busy
-    ? html`<div class="row" role="status">${counted(done, 'item')} so far. Leaving this page stops it. ${button('Stop', () => abort.current.abort())}</div>`
-    : [
-        outcome && notice(outcome, 'good'),
-        failure(action.error),
-        action.error !== undefined && done > 0 && notice(`It had come to ${counted(done, 'item')}.`),
-      ];
-  return { start, view, busy: action.busy };
-}
-
 /** @param {{table: Table}} props */
 function Export({ table }) {
-  const transfer = useTransfer();
+  const transfer = useProgress('export', 'read');
   const save = (/** @type {'jsonl' | 'csv'} */ format) => () =>
     transfer.start(async (control) => {
       const { items, content } = await exportTable(table, format, control);
@@ -54,7 +32,7 @@ function Export({ table }) {
       });
       link.click();
       setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-      return `Exported ${counted(items, 'item')} to ${link.download}.`;
+      return notice(`Exported ${counted(items, 'item')} to ${link.download}.`, 'good');
     });
   return html`<div class="padded">
     <p class="muted">
@@ -95,14 +73,16 @@ function Import({ table }) {
   const [types, setTypes] = useState('');
   const [Encoding, setEncoding] = useState('');
   const [DecimalComma, setDecimalComma] = useState(false);
-  const transfer = useTransfer();
+  const transfer = useProgress('import', 'written');
   const { file } = chosen;
   const read = useLoad(
     async () => file && readFile(table, file, { Types: parseTypes(types), Encoding, DecimalComma }),
     [chosen.number, types, Encoding, DecimalComma],
   );
-  const choose = (/** @type {{target: HTMLInputElement}} */ event) =>
-    setChosen({ file: event.target.files?.[0], number: chosen.number + 1 });
+  const choose = (/** @type {{target: HTMLInputElement}} */ event) => (
+    transfer.clear(),
+    setChosen({ file: event.target.files?.[0], number: chosen.number + 1 })
+  );
   const preview = (/** @type {Awaited<ReturnType<typeof readFile>> | undefined} */ content) => {
     if (!content) {
       return undefined;
@@ -110,12 +90,15 @@ function Import({ table }) {
     const { requests, replaced, notes, badRows } = content;
     const deletions = requests.filter((request) => request.DeleteRequest).length;
     const write = () =>
-      transfer.start(
-        async (control) =>
-          `Imported ${count(await writeAll(table, requests, control))} of ${counted(requests.length, 'item')}.`,
-      );
+      transfer.start(async (control) => {
+        const written = await writeAll(table, requests, control);
+        return notice(
+          `Imported ${count(written)} of ${counted(requests.length, 'item')}.`,
+          written === requests.length ? 'good' : 'warn',
+        );
+      }, requests.length);
     return html`${messageList(notes, 'How the file was read', 'plain')}
-      ${messageList(badRows, `${counted(badRows.Count, 'bad row')} will be left out`, 'warn')}
+      ${messageList(badRows, `${counted(badRows.Count, 'bad row')} will be skipped`, 'warn')}
       ${replaced > 0 && notice(`Later rows with the same key replace ${counted(replaced, 'row')}.`, 'warn')}
       ${deletions > 0 && notice(`The file deletes ${counted(deletions, 'item')}.`, 'warn')}
       <div class="card">${itemGrid(requests.slice(0, PREVIEW_ITEMS).map(itemOf), keyNames(table.KeySchema), undefined, 'The file has no items.')}</div>
@@ -129,8 +112,8 @@ function Import({ table }) {
   return html`<div class="padded">
     <p class="muted">CSV, TSV, JSON, JSON Lines or Ion of up to ${CONVERTED_MIB_MAX} MiB, read as <code>stator import</code> reads it. You see the items before anything is written.</p>
     <div class="fields">
-      ${field('File', html`<input type="file" onChange=${choose} />`)} ${field('Types (--types)', typesField)}
-      ${field('Encoding (--encoding)', select(Encoding, setEncoding, ENCODINGS))}
+      ${field('File', html`<input type="file" onChange=${choose} />`)} ${field('Attribute types (optional)', typesField)}
+      ${field('Encoding', select(Encoding, setEncoding, ENCODINGS))}
       ${checkbox('Decimal comma', DecimalComma, setDecimalComma)}
     </div>
     ${file && shown(read, preview)} ${transfer.view}

@@ -1,47 +1,14 @@
 // Files in and out. The server converts them, with the readers and writers of `stator import` and `stator export`.
-import { call, isError, post } from '../api/client.js';
-import { pause } from '../ui/hooks.js';
+import { call, post } from '../api/client.js';
+import { patiently } from './batches.js';
 import { keyNames } from './values.js';
 
-/** @typedef {{PutRequest?: {Item: Item}, DeleteRequest?: {Key: Item}}} WriteRequest */
+/** @import {Control, WriteRequest} from './batches.js' */
 /** @typedef {{Count: number, First: string[]}} Messages */
-/** @typedef {{signal: AbortSignal, onProgress: (items: number) => void}} Control */
 
 const MIB = 1 << 20;
 export const CONVERTED_MIB_MAX = 10;
 export const EXPORTED_MIB_MAX = 200;
-const BATCH_ITEMS = 25;
-const BATCHES_AT_ONCE = 4;
-const TRIES_MAX = 12;
-const PASSING_ERRORS = [
-  'ProvisionedThroughputExceededException',
-  'ThrottlingException',
-  'RequestLimitExceeded',
-  'ServiceUnavailable',
-  'ServiceUnavailableException',
-  'InternalServerError',
-];
-
-/** @param {number} tries */
-const backOff = (tries) => pause(Math.min(3_000, 50 * 2 ** tries));
-
-/**
- * Repeats a call that was throttled or found the cluster busy.
- * @template T
- * @param {() => Promise<T>} attempt
- */
-async function patiently(attempt) {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (tries === TRIES_MAX || !PASSING_ERRORS.some((type) => isError(error, type))) {
-        throw error;
-      }
-      await backOff(tries);
-    }
-  }
-}
 
 /** @param {string} conversion @param {Table} table @param {object} options @param {BlobPart[]} content */
 async function convert(conversion, table, options, content) {
@@ -54,7 +21,7 @@ async function convert(conversion, table, options, content) {
 }
 
 /**
- * Returns the bytes of a file, unpacked if it is gzip.
+ * Returns the bytes of a file, decompressed if it is gzip.
  * @param {File} file
  */
 async function contentOf(file) {
@@ -93,32 +60,6 @@ export async function readFile(table, file, options) {
     Requests.map((request) => [JSON.stringify(keys.map((name) => itemOf(request)[name])), request]),
   );
   return { requests: [...byKey.values()], replaced: Requests.length - byKey.size, notes: Notes, badRows: BadRows };
-}
-
-/** @param {Table} table @param {WriteRequest[]} requests @param {Control} control */
-export async function writeAll({ TableName }, requests, { signal, onProgress }) {
-  let next = 0;
-  let written = 0;
-  const lane = async () => {
-    while (next < requests.length && !signal.aborted) {
-      /** @type {object[]} */
-      let open = requests.slice(next, (next += BATCH_ITEMS));
-      for (let tries = 1; open.length > 0 && !signal.aborted; tries++) {
-        const { UnprocessedItems = {} } = await patiently(() =>
-          call('BatchWriteItem', { RequestItems: { [TableName]: open } }),
-        );
-        const left = Object.values(UnprocessedItems).flat();
-        onProgress((written += open.length - left.length));
-        open = left;
-        await (left.length > 0 && backOff(tries));
-      }
-    }
-  };
-  // After a failure the other lanes take no further batch, so that the count of written items is final.
-  const lanes = Array.from({ length: BATCHES_AT_ONCE }, () => lane().finally(() => (next = requests.length)));
-  await Promise.allSettled(lanes);
-  await Promise.all(lanes);
-  return written;
 }
 
 /** @param {Table} table @param {'jsonl' | 'csv'} format @param {Control} control */

@@ -1,12 +1,26 @@
 // Creates, changes and deletes one item.
+import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call, isError } from '../api/client.js';
 import { dialog } from '../ui/dialog.js';
 import { editor } from '../ui/editor.js';
-import { useAction } from '../ui/hooks.js';
+import { hint } from '../ui/form.js';
+import { useAction, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { button, choice, failure, notice } from '../ui/parts.js';
-import { attribute, fitsPlainJson, isSame, itemText, keyNames, keyType, parseItem, pick } from './values.js';
+import { readFile } from './files.js';
+import {
+  attribute,
+  fitsPlainJson,
+  isSame,
+  itemText,
+  keyNames,
+  keyType,
+  looksTyped,
+  parseItem,
+  pick,
+  quoted,
+} from './values.js';
 
 /** @import {Notation} from './values.js' */
 
@@ -29,7 +43,7 @@ const create = (table, item) =>
   );
 
 /**
- * Writes only the attributes that were edited, and only if nobody else has changed them. The parameters of old do
+ * Writes only the attributes that were edited, and only if nobody else has changed them. The legacy parameters do
  * that for any number of attributes; an expression is limited to 4 KB.
  * @param {Table} table
  * @param {Item} before
@@ -53,7 +67,7 @@ function update(table, before, after) {
       AttributeUpdates: byName(changed, after, { Action: 'DELETE' }),
       Expected: byName([...changed, keys[0]], before, { Exists: false }),
     }),
-    'Somebody has changed or deleted this item since you opened it. Nothing was written: open it again.',
+    'Someone has changed or deleted this item since you opened it. Nothing was written: open it again.',
   );
 }
 
@@ -67,35 +81,73 @@ const blank = (table) =>
   );
 
 /**
- * Orders the attributes for reading: the keys first.
+ * Returns an item for reading: the keys first, then the other attributes by name.
  * @param {Item} item
  * @param {string[]} keys
- * @returns {Item}
+ * @param {Notation} [wanted] by default plain JSON, if that can hold the item
  */
-const ordered = (item, keys) =>
-  Object.fromEntries([...new Set([...keys, ...Object.keys(item).sort()])].map((name) => [name, item[name]]));
+function written(item, keys, wanted) {
+  const others = Object.keys(item).filter((name) => !keys.includes(name));
+  const names = [...Object.keys(pick(item, keys)), ...others.sort()];
+  const notation = wanted ?? (names.every((name) => fitsPlainJson(item[name])) ? 'plain' : 'typed');
+  return { notation, text: itemText(item, notation, '', names) };
+}
 
-/** @param {{table: Table, stored?: Item, onDone: (message: string) => void, onClose: () => void}} props */
+/**
+ * Reads an item in either notation, whichever is shown. A key is never a map, so it tells them apart.
+ * What has another spelling of the types, or an envelope such as {"Item": …}, goes to the reader of `stator import`.
+ * @param {Table} table
+ * @param {{text: string, notation: Notation}} draft
+ */
+async function recognize(table, { text, notation }) {
+  const plain = parseItem(text, 'plain');
+  const key = attribute(plain, table.KeySchema[0].AttributeName);
+  if (key && !key.M) {
+    // In DynamoDB JSON, a key that has lost its type is a mistake, and must not turn the other values into maps.
+    return notation === 'typed' && Object.values(plain).some(looksTyped) ? parseItem(text, 'typed') : plain;
+  }
+  try {
+    return parseItem(text, 'typed');
+  } catch (error) {
+    const { requests, replaced, badRows } = await readFile(table, new File([text], 'item.json'), {}).catch(() =>
+      Promise.reject(error),
+    );
+    if (requests.length + replaced + badRows.Count > 1) {
+      throw new Error('This is more than one item. The tab "Import and export" reads several.', { cause: error });
+    }
+    const item = requests[0]?.PutRequest?.Item;
+    if (!item) {
+      throw key
+        ? error
+        : new Error(badRows.First[0] ?? `The item lacks its key ${quoted(table.KeySchema[0].AttributeName)}.`);
+    }
+    return item;
+  }
+}
+
+/** @typedef {{table: Table, onDone: (message: string) => void, onClose: () => void}} ItemProps */
+
+/** @param {ItemProps & {stored?: Item}} props */
 export function ItemDialog({ table, stored, onDone, onClose }) {
   const keys = keyNames(table.KeySchema);
+  const original = stored ?? blank(table);
   const [draft, setDraft] = useState(() => {
-    const item = ordered(stored ?? blank(table), keys);
-    /** @type {Notation} */
-    const notation = fitsPlainJson({ M: item }) ? 'plain' : 'typed';
-    return { notation, text: itemText(item, notation) };
+    const first = written(original, keys);
+    return { ...first, unedited: first.text };
   });
   const [deletes, setDeletes] = useState(false);
   const conversion = useAction();
   const convert = (/** @type {Notation} */ notation) =>
-    conversion.run(() => {
-      const item = parseItem(draft.text, draft.notation);
+    conversion.run(async () => {
+      const item = await recognize(table, draft);
       if (notation === 'plain' && !fitsPlainJson({ M: item })) {
         throw new Error('Plain JSON has no sets and no binary values, and this item has one.');
       }
-      setDraft({ notation, text: itemText(item, notation) });
+      const converted = { ...written(item, keys, notation), unedited: written(original, keys, notation).text };
+      setDraft((last) => (last.text === draft.text ? converted : last));
     });
   const save = async () => {
-    const item = parseItem(draft.text, draft.notation);
+    const item = await recognize(table, draft);
     if (stored && keys.every((name) => isSame(stored[name], attribute(item, name)))) {
       await update(table, stored, item);
       onDone('The item is saved.');
@@ -105,7 +157,7 @@ export function ItemDialog({ table, stored, onDone, onClose }) {
     }
   };
   const remove = async () => {
-    await call('DeleteItem', { TableName: table.TableName, Key: pick(stored ?? {}, keys) });
+    await call('DeleteItem', { TableName: table.TableName, Key: pick(original, keys) });
     onDone('The item is deleted.');
   };
   const onChange = (/** @type {string} */ text) => setDraft((last) => ({ ...last, text }));
@@ -117,16 +169,33 @@ export function ItemDialog({ table, stored, onDone, onClose }) {
           ['plain', 'Plain JSON'],
           ['typed', 'DynamoDB JSON'],
         ])}
-        <span class="muted">Ctrl-Enter ${deletes ? 'deletes' : 'saves'}</span>
+        ${hint(`Paste either. Ctrl-Enter ${deletes ? 'deletes' : 'saves'}.`)}
       </div>
       ${editor({ label: 'Item', language: 'json', text: draft.text, onChange })} ${failure(conversion.error)}
       ${deletes && notice('Delete this item? This cannot be undone.', 'warn')}
     `,
     verb: deletes ? 'Delete item' : 'Save',
     act: deletes ? remove : save,
+    isEdited: draft.text !== draft.unedited,
     isDangerous: deletes,
     isWide: true,
-    more: stored && button(deletes ? 'Keep' : 'Delete…', () => setDeletes(!deletes)),
+    more: stored && button(deletes ? 'Keep' : 'Delete', () => setDeletes(!deletes)),
     onClose,
   });
+}
+
+/**
+ * Reads the item first: a row may be old, or only what an index projects.
+ * @param {ItemProps & {itemKey: Item}} props
+ */
+export function StoredItemDialog({ itemKey: Key, ...props }) {
+  const { value, error } = useLoad(
+    () => call('GetItem', { TableName: props.table.TableName, Key, ConsistentRead: true }),
+    [],
+  );
+  if (value?.Item) {
+    return h(ItemDialog, { ...props, stored: value.Item });
+  }
+  const content = failure(value ? 'The table has no item with this key. It may have been deleted.' : error);
+  return content ? dialog({ title: 'Edit item', content, onClose: props.onClose }) : null;
 }

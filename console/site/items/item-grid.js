@@ -1,11 +1,25 @@
+import { h } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { dialog } from '../ui/dialog.js';
+import { editor } from '../ui/editor.js';
 import { count, visible } from '../ui/format.js';
 import { grid } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { button, notice } from '../ui/parts.js';
 import { attribute, itemText, preview, typeOf } from './values.js';
 
+/** @typedef {{selected: Item[], onChange: (selected: Item[]) => void}} Selection */
+
 const COLUMNS_MAX = 40;
+
+/** @param {string} label @param {Item[]} rows @param {Selection} selection */
+function selector(label, rows, { selected, onChange }) {
+  const others = selected.filter((item) => !rows.includes(item));
+  const chosen = selected.length - others.length;
+  const toggle = () => onChange(chosen === rows.length ? others : [...others, ...rows]);
+  return html`<input type="checkbox" aria-label=${label} checked=${chosen === rows.length}
+    indeterminate=${chosen > 0 && chosen < rows.length} onChange=${toggle} />`;
+}
 
 /** @param {Value | undefined} value */
 export const valueCell = (value) =>
@@ -17,8 +31,9 @@ export const valueCell = (value) =>
  * @param {string[]} keys
  * @param {((item: Item) => void) | undefined} open
  * @param {string} whenEmpty
+ * @param {Selection} [selection] gives each row a checkbox
  */
-export function itemGrid(items, keys, open, whenEmpty) {
+export function itemGrid(items, keys, open, whenEmpty, selection) {
   const others = [...new Set(items.flatMap(Object.keys))].filter((name) => !keys.includes(name)).sort();
   const names = [...keys, ...others];
   /** @type {import('../ui/grid.js').Column<Item>[]} */
@@ -27,15 +42,24 @@ export function itemGrid(items, keys, open, whenEmpty) {
     cell: (item) => valueCell(attribute(item, name)),
   }));
   const opener = {
-    title: html`<span class="hidden">Open</span>`,
-    cell: (/** @type {Item} */ item) => button('Open', () => open?.(item), { kind: 'link' }),
+    title: selection ? selector('Select all items', items, selection) : html`<span class="hidden">Open</span>`,
+    cell: (/** @type {Item} */ item) => [
+      selection && selector('Select item', [item], selection),
+      button('Open', () => open?.(item), { kind: 'link' }),
+    ],
   };
   return html`<div class=${open && 'items'}>${grid(open ? [opener, ...columns] : columns, items, whenEmpty)}</div>
     ${names.length > COLUMNS_MAX && notice(`${COLUMNS_MAX} of ${count(names.length)} attributes have a column. Open an item to see all of it.`)}`;
 }
 
+/** @param {{caption: string, item: Item}} props */
+function ItemText({ caption, item }) {
+  const text = useMemo(() => itemText(item, 'typed'), [item]);
+  return [html`<h3>${caption}</h3>`, editor({ label: caption, language: 'json', text })];
+}
+
 /**
- * Shows items whole, to be read only.
+ * Shows complete items, to be read only.
  * @param {string} title
  * @param {[string, Item | undefined][]} items each with its caption
  * @param {() => void} onClose
@@ -43,9 +67,8 @@ export function itemGrid(items, keys, open, whenEmpty) {
 export const itemViewer = (title, items, onClose) =>
   dialog({
     title,
-    content: items.map(
-      ([caption, item]) => item && html`<h3>${caption}</h3><pre tabindex="0">${itemText(item, 'typed')}</pre>`,
-    ),
+    content: items.map(([caption, item]) => item && h(ItemText, { caption, item })),
+    isEdited: false,
     isWide: true,
     onClose,
   });

@@ -1,139 +1,105 @@
-import { useState } from 'preact/hooks';
+import { h } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { eachOf, fields, formOf, hint } from '../ui/form.js';
 import { visible } from '../ui/format.js';
 import { html } from '../ui/html.js';
-import { button, checkbox, choice, field, input, onSubmit, select } from '../ui/parts.js';
-import { indexesOf, keysOf, NO_CONDITION, WHOLE_TABLE } from './search.js';
-import { keyType } from './values.js';
+import { button, choice, field, onSubmit, select } from '../ui/parts.js';
+import { CopyAsCode } from './code-dialog.js';
+import {
+  ANY_VALUE,
+  FILTER_OPERATORS,
+  FILTER_TYPES,
+  FILTERS_MAX,
+  indexesOf,
+  KEY_OPERATORS,
+  keyConditions,
+  PAGE_SIZES,
+  requestOf,
+} from './search.js';
+import { KEY_TYPES } from './values.js';
 
-/** @import {Condition, Search} from './search.js' */
-/** @typedef {[string, string][]} Options */
+/** @import {Comparison, Filter, Search} from './search.js' */
 
-/** @type {Options} */
-const COMPARISONS = [
-  ['=', '='],
-  ['<', '<'],
-  ['<=', '≤'],
-  ['>', '>'],
-  ['>=', '≥'],
-  ['between', 'between'],
-  ['begins_with', 'begins with'],
-];
-/** @type {Options} */
-const FILTERS = [
-  ...COMPARISONS,
-  ['<>', '≠'],
-  ['contains', 'contains'],
-  ['attribute_exists', 'exists'],
-  ['attribute_not_exists', 'does not exist'],
-];
 /** @type {[Search['operation'], string][]} */
 const OPERATIONS = [
   ['Scan', 'Scan'],
   ['Query', 'Query'],
 ];
-export const KEY_TYPES = { S: 'String', N: 'Number', B: 'Binary' };
-const FILTERS_MAX = 10;
+/** @type {Record<string, string>} */
+const PLACEHOLDERS = { B: 'Base64', BOOL: 'true or false' };
 
-/** @param {Condition} condition @param {(change: Partial<Condition>) => void} change */
-const operands = ({ operator, value, upper }, change) =>
-  operator !== '' &&
-  !operator.startsWith('attribute_') &&
-  html`${field(
-    operator === 'between' ? 'From' : 'Value',
-    input(value, (text) => change({ value: text })),
-  )}
-  ${
-    operator === 'between' &&
-    field(
-      'To',
-      input(upper, (text) => change({ upper: text })),
-    )
-  }`;
+/** @param {Comparison} comparison @param {(comparison: Comparison) => void} onChange @param {string} type */
+function operands(comparison, onChange, type) {
+  const { text } = formOf(comparison, onChange);
+  const attributes = { placeholder: PLACEHOLDERS[type] };
+  if (comparison.operator === '' || comparison.operator.startsWith('attribute_') || type === 'NULL') {
+    return undefined;
+  }
+  return comparison.operator === 'between'
+    ? [text('From', 'value', attributes), text('To', 'upper', attributes)]
+    : [text('Value', 'value', attributes)];
+}
 
-/** @param {Table} table @param {Search} search @param {(change: Partial<Search>) => void} change */
-function keyFields(table, search, change) {
-  const [partitionKey, sortKey] = keysOf(table, search.index);
-  const label = (/** @type {string} */ name) => `${visible(name, 40)} (${KEY_TYPES[keyType(table, name)]})`;
-  const changeSort = (/** @type {Partial<Condition>} */ news) => change({ sort: { ...search.sort, ...news } });
-  return html`<div class="fields">
-    ${field(
-      label(partitionKey),
-      input(search.partition, (partition) => change({ partition }), { required: true }),
-    )}
-    ${
-      sortKey !== undefined &&
-      html`${field(
-        label(sortKey),
-        select(search.sort.operator, (operator) => changeSort({ operator }), [['', 'any'], ...COMPARISONS]),
-      )}
-      ${operands(search.sort, changeSort)}
-      ${checkbox('Descending', search.descends, (descends) => change({ descends }))}`
-    }
+/** @param {Table} table @param {Search} search @param {(search: Search) => void} onChange */
+function keyFields(table, search, onChange) {
+  const keys = keyConditions(table, search);
+  const controls = keys.map(({ name, type, isPartitionKey }, at) => {
+    const given = keys.map((_, i) => search.keys[i] ?? ANY_VALUE);
+    const change = (/** @type {Comparison} */ key) => onChange({ ...search, keys: given.with(at, key) });
+    const form = formOf(given[at], change);
+    const label = `${visible(name, 40)} (${KEY_TYPES[type]})`;
+    return isPartitionKey
+      ? form.text(`Partition key: ${label}`, 'value', { required: true, placeholder: PLACEHOLDERS[type] })
+      : [
+          form.select(`Sort key: ${label}`, 'operator', { '': 'Any value', ...KEY_OPERATORS }),
+          operands(given[at], change, type),
+        ];
+  });
+  const hasSortKey = keys.some((key) => !key.isPartitionKey);
+  return fields(controls, hasSortKey && formOf(search, onChange).checkbox('Sort descending', 'descends'));
+}
+
+/** @param {Filter} filter @param {(filter: Filter) => void} onChange @param {View} remove */
+function filterFields(filter, onChange, remove) {
+  const form = formOf(filter, onChange);
+  return html`<div class="fields filter">
+    ${form.text('Attribute name or path', 'path', { required: true })}
+    ${form.select('Condition', 'operator', FILTER_OPERATORS)}
+    ${!filter.operator.startsWith('attribute_') && form.select('Type', 'type', FILTER_TYPES)}
+    ${operands(filter, (comparison) => onChange({ ...filter, ...comparison }), filter.type)} ${remove}
   </div>`;
 }
 
-/** @param {Condition[]} filters @param {number} at @param {(filters: Condition[]) => void} replace */
-function filterFields(filters, at, replace) {
-  const filter = filters[at];
-  const change = (/** @type {Partial<Condition>} */ news) => replace(filters.with(at, { ...filter, ...news }));
-  const types = Object.entries({ ...KEY_TYPES, BOOL: 'Boolean' });
-  return html`<div class="fields">
-    ${field(
-      'Attribute',
-      input(filter.name, (name) => change({ name }), { required: true }),
+/** @param {{table: Table, shown: Search, onRun: (search: Search) => void}} props `shown` is that of the address */
+export function SearchForm({ table, shown, onRun }) {
+  const [search, setSearch] = useState(shown);
+  useLayoutEffect(() => setSearch(shown), [JSON.stringify(shown)]);
+  const form = formOf(search, setSearch);
+  /** @type {[string, string][]} */
+  const sources = [['', `Table: ${table.TableName}`]];
+  indexesOf(table).forEach(({ IndexName }) => sources.push([IndexName, `Index: ${IndexName}`]));
+  const readFrom = (/** @type {string} */ index) => setSearch({ ...search, index });
+  const addFilter = () =>
+    form.set('filters')([...search.filters, { ...ANY_VALUE, path: '', type: 'S', operator: '=' }]);
+  return html`<form class="card padded search" onSubmit=${onSubmit(() => onRun(search))}>
+    ${fields(
+      choice('Operation', search.operation, form.set('operation'), OPERATIONS),
+      (sources.length > 1 || search.index) && field('Table or index', select(search.index, readFrom, sources)),
+      form.select('Page size', 'pageSize', PAGE_SIZES),
     )}
-    ${field(
-      'Condition',
-      select(filter.operator, (operator) => change({ operator }), FILTERS),
-    )}
+    ${search.operation === 'Query' && keyFields(table, search, setSearch)}
+    ${eachOf(search.filters, form.set('filters'), filterFields)}
     ${
-      !filter.operator.startsWith('attribute_') &&
-      field(
-        'Type',
-        select(filter.type, (type) => change({ type }), types),
+      search.filters.length > 0 &&
+      hint(
+        html`Paths look like <code>address.city</code> or <code>tags[0]</code>. Put a name that contains a dot in double quotes: <code>"a.b"</code>.`,
       )
     }
-    ${operands(filter, change)} ${button('Remove', () => replace(filters.toSpliced(at, 1)))}
-  </div>`;
-}
-
-/** @param {{table: Table, onRun: (search: Search) => void, actions: View}} props */
-export function SearchForm({ table, onRun, actions }) {
-  const [search, setSearch] = useState(WHOLE_TABLE);
-  const change = (/** @type {Partial<Search>} */ news) => setSearch((last) => ({ ...last, ...news }));
-  /** @type {Options} */
-  const sources = [
-    ['', 'Table'],
-    ...indexesOf(table).map((index) => /** @type {[string, string]} */ ([index.IndexName, `Index ${index.IndexName}`])),
-  ];
-  /** @type {Options} */
-  const sizes = [
-    ['25', '25'],
-    ['50', '50'],
-    ['100', '100'],
-  ];
-  const addFilter = () => change({ filters: [...search.filters, { ...NO_CONDITION, operator: '=' }] });
-  return html`<form class="card padded" onSubmit=${onSubmit(() => onRun(search))}>
-    <div class="fields">
-      ${choice('Operation', search.operation, (operation) => change({ operation }), OPERATIONS)}
-      ${
-        sources.length > 1 &&
-        field(
-          'Read from',
-          select(search.index, (index) => change({ index }), sources),
-        )
-      }
-      ${field(
-        'Items a page',
-        select(String(search.pageItems), (size) => change({ pageItems: Number(size) }), sizes),
-      )}
-    </div>
-    ${search.operation === 'Query' && keyFields(table, search, change)}
-    ${search.filters.map((_, at) => filterFields(search.filters, at, (filters) => change({ filters })))}
     <div class="row">
       <button class="primary">Run</button>
       ${button('Add filter', addFilter, { disabled: search.filters.length >= FILTERS_MAX })}
-      <span class="grow"></span>${actions}
+      <span class="grow"></span>
+      ${h(CopyAsCode, { operation: search.operation, request: () => requestOf(table, search) })}
     </div>
   </form>`;
 }

@@ -5,6 +5,9 @@ import { escaped, INVISIBLE, visible } from '../ui/format.js';
 
 const TYPES = ['S', 'N', 'B', 'BOOL', 'NULL', 'SS', 'NS', 'BS', 'L', 'M'];
 const PREVIEW_MEMBERS_MAX = 20;
+const SET_MEMBERS_IN_LINE_MAX = 20;
+
+export const KEY_TYPES = { S: 'String', N: 'Number', B: 'Binary' };
 
 /** @param {Value} value */
 export const typeOf = (value) => Object.keys(value)[0];
@@ -24,13 +27,15 @@ export const keyType = (table, name) =>
   table.AttributeDefinitions.find((definition) => definition.AttributeName === name)?.AttributeType ?? 'S';
 
 /** @param {Item} item @param {string[]} names @returns {Item} */
-export const pick = (item, names) => Object.fromEntries(Object.entries(item).filter(([name]) => names.includes(name)));
+export const pick = (item, names) =>
+  Object.fromEntries(names.filter((name) => Object.hasOwn(item, name)).map((name) => [name, item[name]]));
 
 /** @param {Value | undefined} a @param {Value | undefined} b */
 export const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
 /** @param {string} text */
-const quoted = (text) => JSON.stringify(text).replace(INVISIBLE, escaped);
+export const quoted = (text) =>
+  /^[\w .-]*$/.test(text) ? `"${text}"` : JSON.stringify(text).replace(INVISIBLE, escaped);
 
 /**
  * Whether plain JSON, which has neither sets nor binary values, can hold the value.
@@ -38,7 +43,9 @@ const quoted = (text) => JSON.stringify(text).replace(INVISIBLE, escaped);
  * @returns {boolean}
  */
 export const fitsPlainJson = (value) =>
-  !['B', 'SS', 'NS', 'BS'].includes(typeOf(value)) && (value.L ?? Object.values(value.M ?? {})).every(fitsPlainJson);
+  value.M
+    ? Object.values(value.M).every(fitsPlainJson)
+    : (value.L?.every(fitsPlainJson) ?? (value.B ?? value.SS ?? value.NS ?? value.BS) === undefined);
 
 /** @param {string} brackets @param {string[]} members @param {string} indent */
 const block = (brackets, members, indent) =>
@@ -48,7 +55,8 @@ const block = (brackets, members, indent) =>
 
 /** @param {Value} value @param {Notation} notation @param {string} indent @returns {string} */
 function valueText(value, notation, indent) {
-  const content = Object.values(value)[0];
+  const type = typeOf(value);
+  const content = value[/** @type {keyof Value} */ (type)];
   let text;
   if (value.M) {
     text = itemText(value.M, notation, indent);
@@ -59,20 +67,21 @@ function valueText(value, notation, indent) {
       indent,
     );
   } else if (Array.isArray(content)) {
-    text = `[${content.map(quoted).join(', ')}]`;
+    const members = content.map((member) => quoted(String(member)));
+    text = members.length > SET_MEMBERS_IN_LINE_MAX ? block('[]', members, indent) : `[${members.join(', ')}]`;
   } else if (notation === 'plain' && (value.N !== undefined || value.NULL)) {
     text = value.N ?? 'null';
   } else {
     text = typeof content === 'string' ? quoted(content) : String(content);
   }
-  return notation === 'plain' ? text : `{ "${typeOf(value)}": ${text} }`;
+  return notation === 'plain' ? text : `{ "${type}": ${text} }`;
 }
 
 /** @param {Item} item @param {Notation} notation @returns {string} */
-export const itemText = (item, notation, indent = '') =>
+export const itemText = (item, notation, indent = '', names = Object.keys(item)) =>
   block(
     '{}',
-    Object.entries(item).map(([name, value]) => `${quoted(name)}: ${valueText(value, notation, `${indent}  `)}`),
+    names.map((name) => `${quoted(name)}: ${valueText(item[name], notation, `${indent}  `)}`),
     indent,
   );
 
@@ -120,6 +129,12 @@ function parsePlain(text) {
   return next();
 }
 
+/** @param {Value} read as plain JSON */
+export function looksTyped(read) {
+  const names = Object.keys(read.M ?? {});
+  return names.length === 1 && TYPES.includes(names[0]);
+}
+
 /**
  * Takes what was read as plain JSON for the JSON of the API.
  * @param {Value} read
@@ -127,11 +142,10 @@ function parsePlain(text) {
  * @returns {Value}
  */
 function asTyped(read, path) {
-  const members = Object.entries(read.M ?? {});
-  if (members.length !== 1 || !TYPES.includes(members[0][0])) {
+  if (!looksTyped(read)) {
     throw new Error(`${path} needs one type, as in { "S": "text" }. The types are ${TYPES.join(', ')}.`);
   }
-  const [type, content] = members[0];
+  const [type, content] = Object.entries(read.M ?? {})[0];
   /** @type {<T>(found: T | undefined, wanted: string) => T} */
   const need = (found, wanted) => {
     if (found === undefined) {

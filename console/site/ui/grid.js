@@ -21,27 +21,40 @@ const PAGE_ROWS = 25;
  * @param {Column<T>[]} columns
  * @param {T[]} rows
  * @param {string} whenEmpty
+ * @param {{isStacked?: boolean}} [options] on a phone, a stacked row is a block with a line for each column
  */
-export const grid = (columns, rows, whenEmpty) =>
-  rows.length === 0
+export function grid(columns, rows, whenEmpty, { isStacked } = {}) {
+  const cells = (/** @type {T} */ row) =>
+    columns.map(({ title, cell, kind }) => {
+      const label = isStacked && typeof title === 'string' ? title : undefined;
+      return html`<td class=${kind} data-label=${label}>${cell(row)}</td>`;
+    });
+  return rows.length === 0
     ? empty(whenEmpty)
-    : html`<div class="scroll" tabindex="0">
+    : html`<div class="scroll ${isStacked ? 'stacked' : ''}" tabindex="0">
         <table>
           <thead><tr>${columns.map(({ title, kind }) => html`<th scope="col" class=${kind}>${title}</th>`)}</tr></thead>
-          <tbody>
-            ${rows.map((row) => html`<tr>${columns.map(({ cell, kind }) => html`<td class=${kind}>${cell(row)}</td>`)}</tr>`)}
-          </tbody>
+          <tbody>${rows.map((row) => html`<tr>${cells(row)}</tr>`)}</tbody>
         </table>
       </div>`;
+}
+
+/** @param {{target: Element}} event a click within a pager */
+function showFirstRow({ target }) {
+  const card = target.matches('button:not([aria-disabled=true])') ? target.closest('.card') : null;
+  if (card && card.getBoundingClientRect().top < 0) {
+    card.scrollIntoView();
+  }
+}
 
 /** @param {View} summary @param {(() => void) | false} previous @param {(() => void) | false} next */
-export const pager = (summary, previous, next) =>
-  html`<footer class="pager">
+export const pager = (summary, previous, next, previousLabel = 'Previous') =>
+  html`<footer class="pager" onClickCapture=${showFirstRow}>
     <span class="muted" role="status">${summary}</span>
     ${
       (previous || next) &&
       html`<div class="row">
-        ${button('Previous', previous || (() => {}), { disabled: !previous })}
+        ${button(previousLabel, previous || (() => {}), { disabled: !previous })}
         ${button('Next', next || (() => {}), { disabled: !next })}
       </div>`
     }
@@ -54,13 +67,14 @@ export const pager = (summary, previous, next) =>
  * @property {T[]} rows
  * @property {string} whenEmpty
  * @property {{label: string, text: (row: T) => string}} [filter]
+ * @property {boolean} [isStacked]
  */
 
 /**
  * @template T
  * @param {ListingProps<T>} props
  */
-function Listing({ columns, rows, whenEmpty, filter }) {
+function Listing({ columns, rows, whenEmpty, filter, isStacked }) {
   const [sought, setSought] = useState('');
   const [wantedPage, setPage] = useState(0);
   const [sortedBy, setSortedBy] = useState(-1);
@@ -83,7 +97,7 @@ function Listing({ columns, rows, whenEmpty, filter }) {
       rows.length > 0 &&
       html`<div class="toolbar">${input(sought, seek, { type: 'search', placeholder: filter.label, 'aria-label': filter.label })}</div>`
     }
-    ${grid(headed, sorted.slice(from, to), rows.length > 0 ? 'Nothing matches.' : whenEmpty)}
+    ${grid(headed, sorted.slice(from, to), rows.length > 0 ? 'Nothing matches.' : whenEmpty, { isStacked })}
     ${
       rows.length > PAGE_ROWS &&
       sorted.length > 0 &&

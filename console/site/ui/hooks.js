@@ -80,17 +80,5 @@ export function useAction() {
   return { ...state, run };
 }
 
-/** Returns the parts of the address after `#/`. */
-export function useRoute() {
-  const [hash, setHash] = useState(location.hash);
-  useLayoutEffect(() => {
-    const follow = () => setHash(location.hash);
-    addEventListener('hashchange', follow);
-    return () => removeEventListener('hashchange', follow);
-  }, []);
-  // Names of tables have no characters that an address would have to encode.
-  return hash.split('/').slice(1).filter(Boolean);
-}
-
 /** @param {number} millis */
 export const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));

@@ -126,12 +126,7 @@ class CommandLineClientsTest {
 
     @Test
     void boto3RunsItsScript() throws Exception {
-        String python =
-                Installed.works(directory, "/usr/bin/python3", "-c", "import boto3")
-                        ? "/usr/bin/python3"
-                        : "python3";
-        Installed.require(
-                Installed.works(directory, python, "-c", "import boto3"), "boto3 is not installed");
+        String python = Installed.pythonWithBoto3(directory);
         Path script = directory.resolve("boto3_client.py");
         try (InputStream source = getClass().getResourceAsStream("/boto3_client.py")) {
             assertThat(source).isNotNull();

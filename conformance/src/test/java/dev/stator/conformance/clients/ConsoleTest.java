@@ -49,12 +49,15 @@ class ConsoleTest {
                         Optional.empty(),
                         Optional.empty());
         try (Stator stator = Stator.start(directory.resolve("data"), access)) {
-            runs(
-                    "env",
-                    "STATOR_ENDPOINT=" + stator.endpoint(),
-                    "CHROMIUM=" + chromium,
-                    "npm",
-                    "test");
+            String endpoint = "STATOR_ENDPOINT=" + stator.endpoint();
+            String browser = "CHROMIUM=" + chromium;
+            runs("env", endpoint, browser, "npm", "test");
+            runs("env", endpoint, browser, "node", "--test", "test/tables.test.js");
+            // These run the code that the console copies.
+            String python = "PYTHON=" + Installed.pythonWithBoto3(directory);
+            Installed.require(
+                    Installed.works(directory, "aws", "--version"), "the AWS CLI is not installed");
+            runs("env", endpoint, browser, python, "node", "--test", "test/items.test.js");
         }
     }
 }

@@ -73,6 +73,15 @@ public final class Installed {
         return browser;
     }
 
+    /** Returns a Python that has boto3. */
+    static String pythonWithBoto3(Path directory) throws InterruptedException {
+        if (works(directory, "/usr/bin/python3", "-c", "import boto3")) {
+            return "/usr/bin/python3";
+        }
+        require(works(directory, "python3", "-c", "import boto3"), "boto3 is not installed");
+        return "python3";
+    }
+
     /** Runs a command to its end. */
     static Result run(Path directory, List<String> command)
             throws IOException, InterruptedException {
