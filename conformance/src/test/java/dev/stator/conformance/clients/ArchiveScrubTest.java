@@ -71,7 +71,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
             var first = client.scan(scan -> scan.tableName(TABLE).limit(1)).items().getFirst();
             client.putItem(put -> put.tableName(TABLE).item(first));
             awaitEqual(stator);
-            assertThat(admin(stator, "archive").text()).contains("contradicted in group");
+            assertThat(admin(stator, "archive").text()).contains("contradicted in partition");
 
             for (Path object : layerObjects()) {
                 flipBit(object);

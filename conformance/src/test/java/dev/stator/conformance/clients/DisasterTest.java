@@ -154,7 +154,7 @@ class DisasterTest {
                 DynamoDbClient second = AccountContents.client(stator.endpoint(), SECOND)) {
             assertThat(restore(0, archive, "--dry-run", "--to=" + early))
                     .contains(
-                            "table late: it was created after the moment",
+                            "table late: it was created after that time",
                             "this restores 2 tables and 1 backup")
                     .doesNotContain("transactions");
             assertThat(first.listTables().tableNames()).isEmpty();
@@ -258,7 +258,7 @@ class DisasterTest {
             Files.move(unmounted, former);
             awaitStatus(client, arn, "AVAILABLE");
             assertThat(verify(0, present, keyFlag()))
-                    .contains("it lies in " + former)
+                    .contains("it is stored in " + former)
                     .containsPattern("elsewhere .* backup left ");
             AccountContents.restore(client, arn, "again");
             assertThat(AccountContents.items(client, "again", null)).isEqualTo(items);
@@ -283,7 +283,7 @@ class DisasterTest {
     void whatTheArchiveLacksIsNamed() {
         assertThat(restore(1, archive, "--table=none")).contains("the archive has no table none");
         assertThat(restore(1, archive, "--to=2999-01-01T00:00:00Z"))
-                .contains("does not have the moment", "its latest is");
+                .contains("does not have the point in time", "its latest is");
         assertThat(restore(1, directory.resolve("new-archive")))
                 .contains("has no archive of another cluster");
         assertThat(restore(1, directory.resolve("none"))).contains("is not a directory");
@@ -300,7 +300,7 @@ class DisasterTest {
     @Test
     void verifyPassesASoundArchiveAndNeedsItsKey() throws Exception {
         assertThat(verify(0, archive, keyFlag()))
-                .contains("table late", "backup nightly of orders", "The archive is sound");
+                .contains("table late", "backup nightly of orders", "The archive is intact");
         assertThat(verify(0, archive, keyFlag(), "--backup=" + backup))
                 .contains("whole", earlyItems.size() + " items");
         assertThat(verify(2, archive)).contains("no key file is configured");

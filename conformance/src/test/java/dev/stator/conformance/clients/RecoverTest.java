@@ -172,7 +172,7 @@ class RecoverTest {
         assertThat(verify(old, lines::add)).isTrue();
 
         assertThat(lines.getLast())
-                .startsWith("sound; restorable are 1 table with 40 items: every");
+                .startsWith("intact; restorable are 1 table with 40 items: every");
         assertThat(root.resolve("state")).isEmptyDirectory();
         assertThat(filesOf(old)).isEqualTo(before);
     }

@@ -69,7 +69,7 @@ class ReleasedArchiveTest {
             DisasterTest.admin(stator, 0, "health", "--wait=60");
         }
         assertThat(DisasterTest.verify(0, archive))
-                .contains("backup first", "backup third", "The archive is sound");
+                .contains("backup first", "backup third", "The archive is intact");
     }
 
     @Test
@@ -79,7 +79,7 @@ class ReleasedArchiveTest {
                         "backup first",
                         "backup kept",
                         "backup second",
-                        "The archive is sound",
+                        "The archive is intact",
                         "2025-11-24T04:38:50.256Z");
         assertThat(DisasterTest.verify(0, archive, "--backup=deleted$DeletedTableBackup"))
                 .contains("whole", " 8 items");

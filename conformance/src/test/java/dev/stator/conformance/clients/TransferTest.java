@@ -158,7 +158,7 @@ class TransferTest {
         assertThat(load("late", file("rows.csv", "name,n\na,1\n"))).isEqualTo(1);
         assertThat(err.toString(UTF_8)).contains("no column is named \"id\"");
         assertThat(load("late", file("rows.jsonl", "{\"id\":1}"))).isEqualTo(1);
-        assertThat(err.toString(UTF_8)).contains("made no table late");
+        assertThat(err.toString(UTF_8)).contains("created no table late");
         assertThat(client.listTables().tableNames()).doesNotContain("late");
         assertThat(load("late", file("rows.jsonl", "{\"id\":\"1\"}"))).isZero();
         assertThat(items("late")).hasSize(1);
@@ -207,7 +207,7 @@ class TransferTest {
         first.join();
         assertThat(state).exists();
         assertThat(load("resumed", file, "--bad-rows=" + bad)).isEqualTo(1);
-        assertThat(err.toString(UTF_8)).contains("goes on behind row");
+        assertThat(err.toString(UTF_8)).contains("continues after row");
         assertThat(out.toString(UTF_8)).contains("2,000 rows: 1,999 in resumed, 1 bad");
         assertThat(items("resumed")).hasSize(1_999);
         assertThat(bad).hasContent("{\"id\":3}");

@@ -112,13 +112,13 @@ class ClusterHealthTest {
                     health.get(), "node beta does not answer", "node gamma does not answer");
             assertThat(nodes.get().text())
                     .containsPattern("alpha +a +active +\\d+ +\\d+ +0 ")
-                    .contains("node alpha hears no other node; it does not hear beta, gamma");
+                    .contains("node alpha reaches no other node; it cannot reach beta, gamma");
         }
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(cluster.output("alpha"))
                                 .containsPattern(
-                                        "no quorum: node 'alpha' .* Not heard: beta, gamma"));
+                                        "no quorum: node 'alpha' .* Unreachable: beta, gamma"));
         Printed alarms = admin("alarms");
         assertThat(alarms.text())
                 .contains("critical: NoQuorum (the control plane) on node alpha")
@@ -127,6 +127,6 @@ class ClusterHealthTest {
         assertThat(admin("availability").text())
                 .contains("node beta does not answer: its counts are missing")
                 .containsPattern(
-                        "no answer from node gamma at .* so far: the others do not hear it");
+                        "no answer from node gamma at .* so far: the others cannot reach it");
     }
 }

@@ -52,7 +52,7 @@ class GameDayTest implements GameDay.Audience {
                         "power cut of",
                         "the control plane has moved to",
                         "detected: ",
-                        "the cluster is whole",
+                        "the cluster is healthy",
                         "<polyline");
     }
 }

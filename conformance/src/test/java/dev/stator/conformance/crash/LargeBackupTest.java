@@ -73,7 +73,7 @@ class LargeBackupTest {
             beganNanos = printRate("BatchWriteItem", beganNanos);
             String backup = backUp(client);
             beganNanos = printRate("backup, with a kill", beganNanos);
-            assertThat(verify()).contains("backup nightly of large", "The archive is sound");
+            assertThat(verify()).contains("backup nightly of large", "The archive is intact");
             assertThat(verify("--backup=" + backup).replace(",", ""))
                     .contains(" " + ITEMS + " items");
             beganNanos = printRate("verify of archive and backup", beganNanos);

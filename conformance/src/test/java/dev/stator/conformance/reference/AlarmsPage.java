@@ -20,11 +20,11 @@ public final class AlarmsPage {
             """
             Search this page for the name or the message that you see. Each entry is one fault, with all the ways in which it is reported:
 
-            - **Alarms** are raised by each node, even without a quorum. `stator admin alarms` and the console list them. A node logs a critical alarm each minute, and a warning each hour. An alarm ends 10 s after its cause.
+            - **Alarms** are raised by each node, even without a quorum. `stator admin alarms` and the console list them. A node logs a critical alarm each minute, and a warning each hour. An alarm ends once its cause has been gone for 10 s.
             - **Health problems** are listed by `stator admin health`. Their names are the `Kind` in its JSON.
             - **Prometheus alerts** come from the file `rules.yaml` in the package's `lib/monitoring`. Its alert `StatorAlarm` forwards the alarms of the nodes.
 
-            Several alarms speak of a *burn rate*. The availability objective lets 1 of 10,000 requests fail. The burn rate is *fast* if 14.4 times as many have failed, both in the last hour and in the last 5 minutes. It is *slow* at 6 times as many, in the last 6 hours and the last 30 minutes. At least 5 requests must have failed, or 60 calls of a canary. The 9 s around the loss of a node do not count. These alarms can last for up to 30 minutes after a short outage.
+            Several alarms use a *burn rate*. The availability objective lets 1 of 10,000 requests fail. The burn rate is *fast* if 14.4 times as many have failed, both in the last hour and in the last 5 minutes. It is *slow* at 6 times as many, in the last 6 hours and the last 30 minutes. At least 5 requests must have failed, or 60 calls of a canary. The 9 s around the loss of a node do not count. These alarms can last for up to 30 minutes after a short outage.
             """;
 
     private record Entry(String name, String meaning, String action, List<String> otherReports) {}

@@ -65,6 +65,8 @@ public final class ConfigurationPage {
                                         markdown(each.help())))
                         .toList());
         page.add(
+                "For S3, a server also reads the variables of the AWS SDK, `AWS_CA_BUNDLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. A web identity's token goes to Amazon unless `AWS_ENDPOINT_URL_STS` is set. A profile with `role_arn` takes its authorities from `-Djavax.net.ssl.trustStore`. SSO is not supported. A `credential_process` has no time limit, so run it under `timeout`.");
+        page.add(
                 "These are the tuning flags of a server. The second line is added for `stator node` on up to three processors. Where Linux has transparent huge pages, they are used too.");
         page.code(
                 List.of(

@@ -32,6 +32,10 @@ class ReferenceTest {
     private static final String REWRITE =
             "./build --quick -Dtest=ReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.reference=write";
 
+    /** The words that the field does not use in these senses. */
+    private static final String DIALECT =
+            "(?i)\\b(sound|moments?|hears?|heard|anew|lies in|go(es)? on|provision|archivist|mends?|packed|brings|tells)\\b";
+
     private final CommandPages commands = new CommandPages();
 
     private Map<String, String> pages() throws IOException {
@@ -61,6 +65,7 @@ class ReferenceTest {
     @Test
     void thePagesUseTheWordsOfTheFieldAndNameOnlyMetricsThatExist() throws IOException {
         String all = String.join("\n", pages().values());
+        assertThat(found(DIALECT, all)).isEmpty();
         assertThat(found("`(stator_\\w+)", all))
                 .isSubsetOf(Stream.of(Metric.values()).map(Metric::exposedName).toList());
     }

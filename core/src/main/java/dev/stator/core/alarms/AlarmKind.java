@@ -72,7 +72,7 @@ public enum AlarmKind {
                     List.of(
                             "no quorum:",
                             "gets no answer from the control plane",
-                            "hears too few members of"))),
+                            "reaches too few replicas of"))),
     NO_LEADER(
             "NoLeader",
             Severity.CRITICAL,
@@ -104,7 +104,7 @@ public enum AlarmKind {
             new Help(
                     "Partitions have fewer than three complete replicas.",
                     "Stop no node. Run `stator admin health`, and follow the entries of the problems that it lists. While replicas are being copied, `stator_snapshot_received_bytes_total` rises.",
-                    List.of("takes no part"))),
+                    List.of("is out of service"))),
     REPLICAS_DAMAGED(
             "ReplicasDamaged",
             Severity.CRITICAL,
@@ -116,8 +116,8 @@ public enum AlarmKind {
                             "has a damaged file",
                             "refuses damaged keys",
                             "is not salvaged yet",
-                            "is damaged and begins anew",
-                            "cannot go on as it is",
+                            "is damaged and starts empty",
+                            "the replica of … has stopped after an error",
                             "could not be applied"))),
     SCRUB_FINDING(
             "ScrubFinding",
@@ -166,14 +166,26 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "The node cannot upload changes to the archive, or cannot maintain it.",
                     "`stator admin health` and the node's log name the error. Check the [archive's object store](../protect/archive.md): its address, credentials and free space.",
-                    List.of("the archivist fails"))),
+                    List.of("the archiver fails"))),
     ARCHIVE_FINDING(
             "ArchiveFinding",
             Severity.CRITICAL,
             0,
             new Help(
                     "Stator has found an unresolved problem in the archive, such as a missing or altered object.",
-                    "`stator admin archive` names it. See [damaged backups](../protect/damaged-backup.md).")),
+"""
+`stator admin archive` names the kind of finding. Most leave a gap in a recovery window. Stator then takes a new full copy of the partition, which ends the gap and closes the finding.
+
+| kind | meaning | what to do |
+|---|---|---|
+| `HOLE` | No replica uploaded some changes. | Repair the object store sooner, or raise `archiveSpool`. |
+| `OBJECT_MISSING`, `OBJECT_ALTERED` | The object store has lost or changed an object. | [Put it back](../protect/damaged-backup.md). Check who else writes to the store. |
+| `COPIES_DIFFER`, `CONTRADICTED` | The replicas' uploads differ from each other, or the archive from the replicas. | Run `stator admin scrub --now`, and check the hardware. |
+| `LATE_WRITE` | A node's clock was wrong. | Correct the clocks. |
+| `STORE_UNFIT` | The object store lacks a feature that Stator needs. | Upgrade or replace the store. |
+| `COPY` | A copy of the cluster writes to the same archive. | [Give the copy another archive](../protect/archive.md). |
+| `TOO_LARGE` | A table or the backups exceed `archiveSize`. | Raise `archiveSize`, or set `archive`. |\
+""")),
     BACKUPS_LOST(
             "BackupsLost",
             Severity.CRITICAL,

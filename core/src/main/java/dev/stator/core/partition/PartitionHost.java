@@ -23,8 +23,7 @@ public interface PartitionHost {
     PartitionResponse DISK_FULL =
             new PartitionResponse.Refused(
                     new ApiError.ServiceUnavailable(
-                            "The disk of the server is full. Nothing was written; writes go on when"
-                                    + " there is room, and reads all the while."),
+                            "The disk of the server is full. Nothing was written; writes are accepted again when there is free space. Reads are not affected."),
                     0);
 
     /** The answer to a write that was not taken for any other reason. */

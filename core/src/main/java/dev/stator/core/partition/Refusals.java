@@ -13,7 +13,7 @@ final class Refusals {
     static final Unavailable LEADERSHIP_LOST =
             new Unavailable("the leader lost its leadership before it could answer");
     static final Unavailable TOO_FAR_BEHIND =
-            new Unavailable("the replica has not heard from its leader lately");
+            new Unavailable("the replica has lost contact with its leader");
     static final Unavailable NOT_PROPOSED =
             new Unavailable("the partition takes no more writes now");
     static final Unavailable TOO_MANY_PENDING = new Unavailable("too many writes are in flight");
@@ -29,8 +29,7 @@ final class Refusals {
 
     static final Unavailable SPLIT_WHILE_READ =
             new Unavailable("the partition was split during the read");
-    static final Unavailable CLOSED =
-            new Unavailable("the replica is being taken away or refilled");
+    static final Unavailable CLOSED = new Unavailable("the replica is being removed or rebuilt");
 
     /** Nothing was done, and to ask again would fail the same way. */
     static final Refused EVALUATION_FAILED =

@@ -194,7 +194,7 @@ public final class SplitProposer {
                 .flatMap(catalog -> catalog.kept().stream())
                 .filter(index -> index.state().status() == IndexStatus.CREATING)
                 .findFirst()
-                .map(_ -> "an index is being made");
+                .map(_ -> "an index is being created");
     }
 
     private void drain(long nowNanos) {

@@ -201,7 +201,7 @@ final class Timestamps {
 
     private Refused ahead(long micros) {
         String message =
-                "The partition of group "
+                "Partition "
                         + group.value()
                         + " has timestamps that are "
                         + TimeUnit.MICROSECONDS.toSeconds(micros)

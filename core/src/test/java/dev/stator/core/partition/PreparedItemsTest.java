@@ -387,7 +387,7 @@ class PreparedItemsTest {
                         refused ->
                                 assertThat(refused.error().message())
                                         .containsPattern(
-                                                "group \\d+ has timestamps that are 3600 s ahead"));
+                                                "Partition \\d+ has timestamps that are 3600 s ahead"));
         assertThat(leader.call(put("c", 1))).isInstanceOf(Written.class);
 
         host.wallClockMillis += hourMillis;

@@ -108,17 +108,17 @@ final class ColumnGuess {
                     told + " is no number",
                     "; "
                             + Shown.flag("--types", name, "N")
-                            + " makes numbers and nulls of the column",
+                            + " imports numbers and nulls from the column",
                     "; "
                             + Shown.flag("the heading", name, "N")
-                            + ", with a type in the key's heading too and 'null for null, makes numbers and nulls");
+                            + ", with a type in the key's heading too and 'null for null, imports numbers and nulls");
         }
         return DecimalMark.isNumber(cell)
                 ? Remark.ofType(
                         told + " would not come back from a number as it is",
                         name,
                         "N",
-                        "makes numbers of it")
+                        "imports it as numbers")
                 : Remark.ofType(told + " is no number", name, "N", "refuses such rows only");
     }
 
@@ -204,7 +204,7 @@ final class ColumnGuess {
                                     + ": text, since its mark may stand between thousands or before decimals",
                             name,
                             "N",
-                            "makes numbers of it");
+                            "imports it as numbers");
             return Optional.of(
                     new Remark(
                             typed.fact(),

@@ -110,8 +110,8 @@ final class ColumnSurvey {
         if (column.mark.isOpen() && layout.shape().separator() == ';') {
             notes.remark(
                     new Remark(
-                            Shown.text(name) + ": 1.234 is taken for less than two",
-                            "; --decimal-comma makes more than a thousand of it",
+                            Shown.text(name) + ": 1.234 is read as a decimal fraction",
+                            "; --decimal-comma reads it as 1234",
                             "; write numbers like 1234.56"));
         }
         return new Column(

@@ -155,7 +155,7 @@ public final class CsvItemReader implements RecordReader {
                 && !row.isBroken()
                 && TOTALS.matcher(row.cells().getFirst().strip()).matches()) {
             notes.accept(
-                    "line %d begins with \"%s\": if it holds sums, take it away; it is taken for an item"
+                    "line %d begins with \"%s\": if it holds sums, remove it; it is taken for an item"
                             .formatted(row.line(), row.cells().getFirst().strip()));
         }
     }

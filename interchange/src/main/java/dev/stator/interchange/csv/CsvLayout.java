@@ -98,7 +98,7 @@ record CsvLayout(
                     "line "
                             + first.line()
                             + " has some of the names of --columns, and is taken for an item;"
-                            + " take it away if it is a header");
+                            + " remove it if it is a header");
         }
         return of(sample, null, headings, options);
     }

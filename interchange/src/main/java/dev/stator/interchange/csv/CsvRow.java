@@ -26,7 +26,7 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw fl
         SPANS_ROWS(
                 ofQuotes(
                         "a cell in quotes that spans lines that look like rows",
-                        "makes rows of them")),
+                        "reads them as rows")),
         BROKEN_QUOTE(
                 ofQuotes(
                         "a quote that is not closed, or text behind one that is",

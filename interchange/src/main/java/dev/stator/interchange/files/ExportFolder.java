@@ -119,7 +119,7 @@ final class ExportFolder {
         }
         if (unpacked > 0) {
             notes.accept(
-                    "%s: %d of %d data files are unpacked; their counts are checked, their checksums cannot be"
+                    "%s: %d of %d data files are decompressed; their counts are checked, their checksums cannot be"
                             .formatted(folder, unpacked, files.size()));
         }
         return files;

@@ -77,11 +77,11 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     private static void refuseWrapping(String name, String start) throws IOException {
         if (start.startsWith("```")) {
             throw new UnreadableFileException(
-                    name, "begins with the code fence of Markdown; take away its two lines");
+                    name, "begins with the code fence of Markdown; remove its two lines");
         }
         if (start.startsWith("//") || start.startsWith("/*")) {
             throw new UnreadableFileException(
-                    name, "begins with a comment, which no format here has; take it away");
+                    name, "begins with a comment, which no format here has; remove it");
         }
         if (start.regionMatches(true, 0, "<!doctype", 0, 9) || start.startsWith("<html")) {
             throw new UnreadableFileException(name, "a web page, and no data");

@@ -88,7 +88,7 @@ public final class TypedValues {
             return "no value with its type, such as {\"S\":\"text\"}";
         }
         return isOfGo(entries)
-                ? "{\"Value\":...} of Go's SDK 2 does not tell its type; write the items with"
+                ? "{\"Value\":...} of Go's SDK 2 does not state its type; write the items with"
                         + " attributevalue.UnmarshalMap as plain JSON"
                 : "there is no type " + entries.firstEntry().getKey();
     }

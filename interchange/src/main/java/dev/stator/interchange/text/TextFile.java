@@ -51,15 +51,15 @@ public final class TextFile {
                 "an Excel workbook or a zip archive; save the sheet as CSV, or unpack it"),
         new Known(
                 new int[] {0xD0, 0xCF, 0x11, 0xE0}, "an old Excel workbook; save the sheet as CSV"),
-        new Known(ZSTD, "packed by zstd; unpack it first"),
+        new Known(ZSTD, "compressed with zstd; decompress it first"),
         new Known(
                 new int[] {'B', 'Z', 'h', ANY, '1', 'A', 'Y', '&'},
-                "packed by bzip2; unpack it first"),
-        new Known(new int[] {0xFD, '7', 'z', 'X', 'Z'}, "packed by xz; unpack it first"),
+                "compressed with bzip2; decompress it first"),
+        new Known(new int[] {0xFD, '7', 'z', 'X', 'Z'}, "compressed with xz; decompress it first"),
         new Known(new int[] {0xE0, 1, 0, 0xEA}, "binary Ion; convert it to Ion text first"),
         new Known(new int[] {'P', 'A', 'R', '1', 0x15}, "Parquet; convert it to CSV or JSON first"),
         new Known(new int[] {'%', 'P', 'D', 'F', '-'}, "a PDF document, and no data"),
-        new Known(new int[] {'7', 'z', 0xBC, 0xAF}, "a 7z archive; unpack it first"),
+        new Known(new int[] {'7', 'z', 0xBC, 0xAF}, "a 7z archive; extract it first"),
     };
 
     /**
@@ -132,7 +132,7 @@ public final class TextFile {
                         't',
                         'a',
                         'r')) {
-            throw new UnreadableFileException(file, "a tar archive; unpack it first");
+            throw new UnreadableFileException(file, "a tar archive; extract it first");
         }
     }
 

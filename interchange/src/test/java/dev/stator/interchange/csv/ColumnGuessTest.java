@@ -49,7 +49,7 @@ class ColumnGuessTest {
         assertThat(guess(',', "1", "007", "2").note())
                 .get()
                 .asString()
-                .contains("\"007\" in line 2", "makes numbers of it");
+                .contains("\"007\" in line 2", "imports it as numbers");
         assertThat(guess(',', "1", "n/a", "2").note())
                 .get()
                 .asString()

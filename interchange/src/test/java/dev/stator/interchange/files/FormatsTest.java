@@ -354,7 +354,7 @@ class FormatsTest {
 
         Files.writeString(Path.of(moved.toString().replace(".gz", "")), LINE);
         assertThat(readFolder(folder, "id")).isEqualTo(json(LINE));
-        assertThat(notes).singleElement().asString().contains("1 of 1 data files are unpacked");
+        assertThat(notes).singleElement().asString().contains("1 of 1 data files are decompressed");
     }
 
     @Test

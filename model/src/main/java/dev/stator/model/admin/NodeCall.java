@@ -73,7 +73,7 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
     record ListedEvent(Instant time, String event) {
         /** Events are stored and sent as text only, and the game day looks for this one. */
         public static String ofNodeAway(String name) {
-            return "node '" + name + "' is away";
+            return "node '" + name + "' is down";
         }
     }
 }

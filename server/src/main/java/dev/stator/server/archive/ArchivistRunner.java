@@ -122,9 +122,9 @@ final class ArchivistRunner implements AutoCloseable {
 
     private void publish(ArchiveStatus told) {
         if (lastError.isEmpty() && !told.lastError().isEmpty()) {
-            LOG.warn("the archivist fails: {}", told.lastError());
+            LOG.warn("the archiver fails: {}", told.lastError());
         } else if (!lastError.isEmpty() && told.lastError().isEmpty()) {
-            LOG.warn("the archivist works again");
+            LOG.warn("the archiver works again");
         }
         lastError = told.lastError();
         // The findings that an epoch opens with were logged by earlier tenures.
@@ -139,7 +139,7 @@ final class ArchivistRunner implements AutoCloseable {
     }
 
     private void report(Throwable cause) {
-        LOG.error("the archivist has stopped: {}", cause, cause);
+        LOG.error("the archiver has stopped: {}", cause, cause);
         ArchiveAssignment present = assignment;
         if (present != null) {
             ArchiveAssignment.Claim claim = present.claim();

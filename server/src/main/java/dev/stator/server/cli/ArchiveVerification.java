@@ -132,12 +132,12 @@ final class ArchiveVerification {
         say(
                 "%s The cluster can be restored to %s%s."
                         .formatted(
-                                isSound ? "The archive is sound." : "The archive is not sound.",
+                                isSound ? "The archive is intact." : "The archive is not intact.",
                                 Instant.ofEpochMilli(summary.atMillis()),
                                 plan.entries().stream()
                                                 .anyMatch(planned ->
                                                         planned.entry().state() == State.LOST)
-                                        ? ", but for what is lost"
+                                        ? ", except for what is lost"
                                         : ""));
         return isSound;
     }

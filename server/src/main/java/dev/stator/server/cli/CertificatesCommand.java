@@ -102,7 +102,7 @@ final class CertificatesCommand implements Callable<Integer> {
             throw new StartException(new StartFailure.NoPermission(Path.of(denied.getFile())));
         } catch (IOException | GeneralSecurityException failed) {
             throw new StartException(
-                    new StartFailure.Other("no certificate was made: " + failed.getMessage()));
+                    new StartFailure.Other("no certificate was created: " + failed.getMessage()));
         }
         return ExitCode.OK.number();
     }

@@ -138,6 +138,13 @@ final class RecoverCommand implements Callable<Integer> {
                         "It reads each partition from its most recent replica, and takes damaged key ranges from the other replicas. The report lists what may be missing or stale. With the directory of only one node, items may be stale even if the exit code is 0.",
                         "After an interruption or exit code 1, run the same command again to continue.")
                 .footer(
+                        "The findings of the report:",
+                        "  damaged       a file is damaged or missing; the lines of the tables say what that costs",
+                        "  missing       no directory has an intact copy of these keys",
+                        "  stale         log entries that may have changed these items are lost",
+                        "  torn          an item lacks a transaction that other items have",
+                        "  unconfirmed   too few directories are left to prove that they have the last writes",
+                        "Stream records, client tokens and backups are not recovered. If a table's definition is lost, its items are written to unnamed/ID in the output: load them with 'stator import --key'.",
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
                         "  stator recover /mnt/alpha /mnt/beta --output recovered",
@@ -176,7 +183,7 @@ final class RecoverCommand implements Callable<Integer> {
         } catch (InterruptedException e) {
             problem = "interrupted";
         }
-        return console.fail(ExitCode.FAILED, problem + "; the same command goes on from here")
+        return console.fail(ExitCode.FAILED, problem + "; run the same command again to continue")
                 .number();
     }
 

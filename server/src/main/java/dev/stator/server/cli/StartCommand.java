@@ -38,7 +38,7 @@ final class StartCommand implements Callable<Integer> {
                         "    - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own}",
                         "  tls: {certificate: cert.pem, key: key.pem}",
                         "  metrics: 10.0.0.1:9464          # Prometheus scrapes /metrics here",
-                        "The flags of DynamoDB Local work too: -inMemory, -dbPath DIR, -port PORT, -sharedDb, -cors.",
+                        "The flags of DynamoDB Local work too: -inMemory, -port, -dbPath (as --data-dir) and -cors (as --allowed-origins). -sharedDb, -delayTransientStatuses, -optimizeDbBeforeStartup and -disableTelemetry have no effect.",
                         "Examples:",
                         "  stator start                             # port 8000, data in ./stator-data",
                         "  stator start --port 0 --in-memory        # a temporary server on a free port",

@@ -52,7 +52,7 @@ final class ConfigSection {
         if (isPlaceholder(text.strip(), System.getenv().keySet())
                 && !VARIABLE.matcher(text).matches()) {
             throw new ConfigException(
-                    "has a placeholder that is not expanded; only a whole value ${NAME} is replaced from the environment");
+                    "has a placeholder that is not expanded; only a value that is exactly ${NAME} is replaced from the environment");
         }
         return fromEnvironment(text);
     }

@@ -76,7 +76,7 @@ public final class FileWatch implements AutoCloseable {
         seen = now;
         try {
             reader.read();
-            LOG.info("read anew: {}", files);
+            LOG.info("reloaded: {}", files);
         } catch (ConfigException refused) {
             LOG.error("{}; what was read before stays in use", refused.line());
         }

@@ -104,7 +104,7 @@ public enum Folder {
 
     private String doubt(String text) {
         if (TypedText.isUnexpanded(text)) {
-            return "has a placeholder or ~; only a whole value ${NAME} of the file is expanded";
+            return "has a placeholder or ~; in the file, only a value that is exactly ${NAME} is expanded";
         }
         if (SWITCH.matcher(text).matches()) {
             return "looks like a switch; leave the setting out for its default";

@@ -388,7 +388,7 @@ public final class Setting<T> {
     private static Declaration<Path> config(Command command) {
         return flag("--config", Parsers.path("FILE"))
                 .only(command)
-                .help("Read the configuration from this YAML file, which may have 1 MiB.");
+                .help("Read the configuration from this YAML file, of at most 1 MiB.");
     }
 
     private static Declaration<Level> logLevel(Command command) {

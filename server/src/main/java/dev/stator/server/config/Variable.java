@@ -16,7 +16,7 @@ public enum Variable {
             "The directory of Java 25 or later. The package for linux-x64 uses its own Java instead."),
     STATOR_AOT(
             "on",
-            "With off, the JVM starts without its cache of classes and profiles, and more slowly."),
+            "With off, the JVM starts more slowly, without its cache of classes and profiles. The portable package has no such cache."),
     STATOR_DYNAMODB_LOCAL_HOST(
             "none; 0.0.0.0 in the container image",
             "The value of --host when Stator is started with the command line of DynamoDB Local.");

@@ -160,7 +160,7 @@ final class EmbeddedNodes implements AutoCloseable {
                     nodes.stream()
                             .flatMap(other -> other.lastRunOf(member.node()).stream())
                             .max(Comparator.comparingLong(RunHistory::incarnation))
-                            .orElseThrow(() -> new IOException("no other zone has heard of it"));
+                            .orElseThrow(() -> new IOException("no other zone knows it"));
             NodeFiles files = zones.fill(member, genesis, lastRun, lastGroup);
             for (NodeRuntime other : nodes) {
                 if (!other.admit(member.node(), files.runs())) {
@@ -242,7 +242,7 @@ final class EmbeddedNodes implements AutoCloseable {
     private synchronized void stayStopped(Genesis.Founder member, Throwable cause) {
         stoppedForGood++;
         LOG.error(
-                "the node of zone {} has stopped; {} of {} go on",
+                "the node of zone {} has stopped; {} of {} continue",
                 member.zone(),
                 nodes.size() - stoppedForGood,
                 nodes.size());

@@ -254,7 +254,10 @@ final class ZoneDirectories {
                 disk.closeWithoutTrace();
             }
         } catch (IOException e) {
-            LOG.warn("zone {} cannot tell the runs of the others: {}", zone, e.getMessage());
+            LOG.warn(
+                    "zone {} cannot read what it knows of the other zones' runs: {}",
+                    zone,
+                    e.getMessage());
         }
     }
 
@@ -285,7 +288,7 @@ final class ZoneDirectories {
             closeQuietly(own);
         }
         refuseTooFew();
-        LOG.error("zone {} takes no part: {}: {}", zone, directory(zone), reason);
+        LOG.error("zone {} is out of service: {}: {}", zone, directory(zone), reason);
     }
 
     private void refuseTooFew() throws StartException {
@@ -296,7 +299,7 @@ final class ZoneDirectories {
             throw new StartException(
                     new StartFailure.DamagedDirectory(
                             root(),
-                            "two of the three zones must be whole. Put these back as they were: "
+                            "two of the three zones must be intact. Put these back as they were: "
                                     + String.join("; ", all)
                                     + RECOVERY_HINT));
         }
@@ -334,7 +337,7 @@ final class ZoneDirectories {
     private List<String> warningsOfLost() {
         return lost.entrySet().stream()
                 .map(zone ->
-                        "zone %s takes no part. %s: %s. The other two hold all data, and none of them may be lost now: copy them. To have three again, stop Stator and delete that directory: the next start fills it anew."
+                        "zone %s is out of service. %s: %s. The other two hold all data, and none of them may be lost now: copy them. To have three again, stop Stator and delete that directory: the next start rebuilds it."
                                 .formatted(
                                         zone.getKey(), directory(zone.getKey()), zone.getValue()))
                 .toList();

@@ -85,7 +85,7 @@ public final class KnownNodes {
         if (known.roles().loseReplicasAs(wanted)) {
             throw new StartException(
                     new StartFailure.NotInCluster(
-                            "node '%s' may have replicas, which the role %s cannot go on with: start it with the role %s, then 'stator admin drain %s' and 'stator admin remove %s', and start it with --join"
+                            "node '%s' may have replicas, which the role %s cannot keep: start it with the role %s, then 'stator admin drain %s' and 'stator admin remove %s', and start it with --join"
                                     .formatted(
                                             config.name(),
                                             wanted,

@@ -69,7 +69,7 @@ public final class StartFailures {
                         new StartFailure.DamagedDirectory(
                                 directory,
                                 reason
-                                        + ". If the other nodes are whole, move the directory away and start with --disk-replaced"))
+                                        + ". If the other nodes are healthy, move the directory away and start with --disk-replaced"))
                 : failed;
     }
 
@@ -101,7 +101,7 @@ public final class StartFailures {
     private static String reasonOf(FileSystemException cause) {
         return switch (cause) {
             case AccessDeniedException denied when denied.getReason() != null -> denied.getReason();
-            case NoSuchFileException _ -> "it is not there and cannot be made";
+            case NoSuchFileException _ -> "it does not exist and cannot be created";
             case FileAlreadyExistsException _ -> cause.getFile() + " is not a directory";
             default -> String.valueOf(cause.getMessage());
         };

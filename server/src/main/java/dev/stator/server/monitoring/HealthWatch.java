@@ -208,7 +208,7 @@ public final class HealthWatch implements AutoCloseable {
             ofPartitions.held(System.nanoTime()).ifPresent(this::noteRecovery);
         } else {
             ofPartitions.lost(
-                    "%s hears too few members of %d of its partitions. %s"
+                    "%s reaches too few replicas of %d of its partitions. %s"
                             .formatted(name, without, heard()),
                     hearing.names(false),
                     System.nanoTime());
@@ -218,8 +218,8 @@ public final class HealthWatch implements AutoCloseable {
     private String heard() {
         List<String> unheard = hearing.names(false);
         return unheard.isEmpty()
-                ? "It hears all nodes, so they are too slow: check their processors, memory and disks"
-                : "Nodes heard: %s. Not heard: %s"
+                ? "It reaches all nodes, so they are too slow: check their processors, memory and disks"
+                : "Reachable nodes: %s. Unreachable: %s"
                         .formatted(
                                 String.join(", ", hearing.names(true)), String.join(", ", unheard));
     }

@@ -40,7 +40,7 @@ final class KnownLosses {
                         new Condition(
                                 AlarmKind.BACKUPS_LOST,
                                 "",
-                                "lost backups: %d; tables with lost moments: %d"
+                                "lost backups: %d; tables with lost restore points: %d"
                                         .formatted(backups, Math.max(0, windows))))
                 : Optional.empty();
     }

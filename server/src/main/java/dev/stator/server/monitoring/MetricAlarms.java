@@ -43,7 +43,7 @@ final class MetricAlarms {
                     Rule.ofAny(
                             AlarmKind.REPLICAS_MISSING,
                             Metric.REPLICAS_MISSING,
-                            "replicas that the node should have and has not"),
+                            "replicas that are missing on the node"),
                     Rule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
                             Metric.REPLICAS_DAMAGED,
@@ -51,15 +51,15 @@ final class MetricAlarms {
                     Rule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
                             Metric.REPLICAS_STOPPED,
-                            "replicas that cannot go on"),
+                            "replicas that have stopped after an error"),
                     Rule.ofAny(
                             AlarmKind.SCRUB_FINDING,
                             Metric.SCRUB_DAMAGED_FILES,
-                            "files that have failed their check"),
+                            "files that have failed their checksum"),
                     Rule.ofAny(
                             AlarmKind.SCRUB_OVERDUE,
                             Metric.SCRUB_OVERDUE_PARTITIONS,
-                            "partitions that were not verified for two periods"),
+                            "partitions that were not verified for two scrub periods"),
                     new Rule(
                             AlarmKind.ARCHIVE_BEHIND,
                             Metric.ARCHIVE_LAG_SECONDS,
@@ -130,7 +130,7 @@ final class MetricAlarms {
                 add(
                         AlarmKind.REPLICAS_MISSING,
                         node,
-                        "replicas that wait for their items: %.0f",
+                        "replicas that are still being copied: %.0f",
                         count);
             }
         });

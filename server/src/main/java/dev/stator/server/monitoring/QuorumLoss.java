@@ -54,7 +54,8 @@ final class QuorumLoss {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - lostAtNanos.getAsLong());
         lostAtNanos = OptionalLong.empty();
         condition = Optional.empty();
-        String cause = unheard.isEmpty() ? "" : "; it did not hear " + String.join(", ", unheard);
+        String cause =
+                unheard.isEmpty() ? "" : "; it could not reach " + String.join(", ", unheard);
         unheard.clear();
         return Optional.of(
                 "has a quorum of %s again, after %d s without%s"

@@ -82,7 +82,7 @@ final class NodeSecurity implements AutoCloseable {
                                                 certificate.files().get(1),
                                                 certificate.end(),
                                                 left.toDays())
-                                + " here; 'stator certificates --renew' makes another one");
+                                + " here; 'stator certificates --renew' creates a new one");
     }
 
     Optional<RpcTls> tls() {

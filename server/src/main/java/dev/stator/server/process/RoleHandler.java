@@ -53,7 +53,7 @@ record RoleHandler(
             } else {
                 call.fail(
                         new ApiError.ServiceUnavailable(
-                                "Node '%s' takes no requests: it has not the role router"
+                                "Node '%s' takes no requests: it does not have the role router"
                                         .formatted(self.name())));
             }
         } else if (isWithdrawn.getAsBoolean()) {

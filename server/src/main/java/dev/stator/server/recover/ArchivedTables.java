@@ -136,7 +136,7 @@ final class ArchivedTables implements TableSource {
                     findings.add(
                             new Finding(
                                     Finding.Kind.NOTE,
-                                    "its moment is "
+                                    "it is recovered as of "
                                             + Instant.ofEpochMilli(
                                                     TimeUnit.MICROSECONDS.toMillis(
                                                             moment.atMicros()))));

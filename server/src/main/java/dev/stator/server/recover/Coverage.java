@@ -44,7 +44,7 @@ final class Coverage {
         public String toString() {
             String percent =
                     share < 0.0001 ? "under 0.01" : String.format(Locale.ROOT, "%.2f", 100 * share);
-            return "%s %% of the keys (%s, in group %s)"
+            return "%s %% of the keys (%s, in partition %s)"
                     .formatted(
                             percent,
                             Finding.count(ranges, "range"),
@@ -96,7 +96,7 @@ final class Coverage {
             all.add(
                     new Finding(
                             Kind.MISSING,
-                            "no directory has a sound copy of %s".formatted(missing)));
+                            "no directory has an intact copy of %s".formatted(missing)));
         }
         if (undecodable > 0) {
             all.add(
@@ -111,7 +111,7 @@ final class Coverage {
             all.add(
                     new Finding(
                             Kind.NOTE,
-                            "%s are damaged in one store, and whole in another or in the logs"
+                            "%s are damaged in one store, and intact in another or in the logs"
                                     .formatted(filled)));
         }
         return all;

@@ -32,7 +32,7 @@ public final class DirectoryVerification {
             }
             state.finish();
         }
-        report.finish(report.hasDamage() ? "damaged; restorable are" : "sound; restorable are");
+        report.finish(report.hasDamage() ? "damaged; restorable are" : "intact; restorable are");
         return !report.hasDamage();
     }
 

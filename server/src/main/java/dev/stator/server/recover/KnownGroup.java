@@ -66,7 +66,7 @@ final class KnownGroup {
                     .add(
                             new Finding(
                                     Finding.Kind.DAMAGED,
-                                    "store: the position of group %d cannot be decoded"
+                                    "store: the log position of partition %d cannot be decoded"
                                             .formatted(id.value())));
         }
     }

@@ -128,7 +128,9 @@ final class OpenTransactions {
                 .forEach((key, it) -> of(it.mark()).prepared.put(new Participant(table, key), it));
         if (!writes.isWhole()) {
             long group = piece.owner().orElseThrow().origin().group().value();
-            torn(table, "what transactions had prepared in group %d is damaged".formatted(group));
+            torn(
+                    table,
+                    "what transactions had prepared in partition %d is damaged".formatted(group));
         }
     }
 

@@ -61,7 +61,7 @@ final class OutputFolder implements AutoCloseable {
         } else if (!Arrays.equals(noted.get(), fingerprint)) {
             throw new ConfigException(
                     path
-                            + " is the output of other directories or moments, or these have changed; give a new folder");
+                            + " is the output of other directories or another point in time, or these have changed; give a new folder");
         }
     }
 

@@ -41,7 +41,7 @@ public final class Report {
     }
 
     void beginArchive() {
-        wholeVerdict = "each has all items of its moment";
+        wholeVerdict = "each has all items of its point in time";
     }
 
     void add(Section section) {

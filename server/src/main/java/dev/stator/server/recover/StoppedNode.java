@@ -151,7 +151,7 @@ final class StoppedNode implements AutoCloseable {
                 NodeFiles.WAL_DIRECTORY,
                 () -> {
                     id = id.isPresent() ? id : WalReader.nodeOf(files);
-                    UUID node = id.orElseThrow(() -> new IOException("it has no sound segment"));
+                    UUID node = id.orElseThrow(() -> new IOException("it has no intact segment"));
                     WalReader reader = new WalReader(files, node);
                     NodeLogs found = new NodeLogs(reader);
                     wal = Optional.of(reader);

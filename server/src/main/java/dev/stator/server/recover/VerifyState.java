@@ -166,7 +166,7 @@ public final class VerifyState implements AutoCloseable {
                 notes.accept("starting over: the interrupted run began at " + began.get());
             } else {
                 notes.accept(
-                        "going on with the run that began at %s; --restart reads everything again"
+                        "continuing the run that began at %s; --restart reads everything again"
                                 .formatted(began.get()));
                 return;
             }

@@ -118,7 +118,7 @@ public final class FreeSpace {
         try {
             space = gauge.look();
         } catch (IOException e) {
-            LOG.warn("{}: how much room there is cannot be told: {}", name, e.toString());
+            LOG.warn("{}: the free space cannot be read: {}", name, e.toString());
             return;
         }
         last = space;
@@ -134,11 +134,11 @@ public final class FreeSpace {
             if (isLow) {
                 LOG.error(
                         "the disk of {} is full ({} MiB are free, which are kept for what was"
-                                + " written): writes are refused until there is room; reads go on",
+                                + " written): writes are refused until there is room; reads continue",
                         name,
                         space.freeBytes() >> 20);
             } else {
-                LOG.warn("the disk of {} has room again: writes go on", name);
+                LOG.warn("the disk of {} has room again: writes are accepted", name);
             }
         }
     }

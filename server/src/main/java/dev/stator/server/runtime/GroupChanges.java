@@ -51,7 +51,7 @@ public final class GroupChanges {
         if (!before.leader().equals(after.leader())) {
             add(Kind.LEADER, 1);
             LOG.info(
-                    "group {}: {} leads in place of {}",
+                    "partition {}: {} leads in place of {}",
                     group,
                     name(after.leader()),
                     name(before.leader()));
@@ -62,7 +62,7 @@ public final class GroupChanges {
             add(Kind.LOG_REPLICA_ADDED, onlyIn(after, before, true));
             add(Kind.LOG_REPLICA_REMOVED, onlyIn(before, after, true));
             LOG.info(
-                    "group {}: the members are {}; they were {}",
+                    "partition {}: the members are {}; they were {}",
                     group,
                     members(after),
                     members(before));

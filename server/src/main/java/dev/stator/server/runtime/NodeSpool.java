@@ -194,7 +194,10 @@ public final class NodeSpool implements AutoCloseable {
         try {
             work.run();
         } catch (RuntimeException e) {
-            LOG.error("{}: the spool has failed, and may have lost records", name, e);
+            LOG.error(
+                    "{}: the archive's upload queue has failed, and may have lost records",
+                    name,
+                    e);
         }
     }
 

@@ -707,6 +707,6 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public void replicaStopped(GroupId group, String reason) {
-        LOG.error("the replica of {} cannot go on as it is: {}", group, reason);
+        LOG.error("the replica of {} has stopped after an error: {}", group, reason);
     }
 }

@@ -47,7 +47,7 @@ final class ReplacedRows {
                             + count
                             + (isLowerBound ? " among the first " + seen.size() + " keys" : "")
                             + (count > 0
-                                    ? "; to keep them, give the table a key that tells them apart"
+                                    ? "; to keep them, give the table a key that distinguishes them"
                                     : ""));
         }
     }

@@ -121,7 +121,7 @@ public final class Seed {
         } catch (ApiException e) {
             throw new SeedException(
                     table.origin()
-                            + ": cannot make the table "
+                            + ": cannot create the table "
                             + table.name()
                             + ": "
                             + e.error().message());

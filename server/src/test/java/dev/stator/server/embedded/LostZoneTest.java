@@ -157,7 +157,7 @@ class LostZoneTest {
             assertThat(server.warnings())
                     .singleElement()
                     .asString()
-                    .startsWith("zone " + zone + " takes no part");
+                    .startsWith("zone " + zone + " is out of service");
         }
     }
 

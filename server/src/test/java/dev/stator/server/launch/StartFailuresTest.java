@@ -38,7 +38,7 @@ class StartFailuresTest {
     @Test
     void aDirectoryThatCannotBeMadeIsToldWithTheReason() {
         assertThat(reason(new NoSuchFileException("/proc/data")))
-                .endsWith("zone-a cannot be used: it is not there and cannot be made");
+                .endsWith("zone-a cannot be used: it does not exist and cannot be created");
         assertThat(reason(new FileAlreadyExistsException("/srv/data")))
                 .endsWith("zone-a cannot be used: /srv/data is not a directory");
         assertThat(reason(new FileSystemException("/srv/data", null, "Too many levels")))

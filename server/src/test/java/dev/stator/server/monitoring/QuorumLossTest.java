@@ -22,7 +22,7 @@ class QuorumLossTest {
                 .contains("'stator recover'");
         assertThat(loss.held(TimeUnit.SECONDS.toNanos(100)))
                 .contains(
-                        "has a quorum of the control plane again, after 90 s without; it did not hear b, c");
+                        "has a quorum of the control plane again, after 90 s without; it could not reach b, c");
         assertThat(loss.condition()).isEmpty();
         assertThat(loss.held(TimeUnit.SECONDS.toNanos(101))).isEmpty();
     }

@@ -170,7 +170,7 @@ class NodesWithRolesTest {
         assertThat(call("PutItem", "{'TableName':'things','Item':{'k':{'S':'before'}}}"))
                 .isEqualTo("{}");
         assertThat(ApiCalls.call(server("a-store"), "ListTables", "{}"))
-                .contains("ServiceUnavailable", "it has not the role router");
+                .contains("ServiceUnavailable", "it does not have the role router");
 
         server("a-routes").close();
         assertThat(call("PutItem", "{'TableName':'things','Item':{'k':{'S':'after'}}}"))

@@ -50,7 +50,7 @@ class VerifyStateTest {
             second.finish();
         }
 
-        assertThat(notes).singleElement().asString().startsWith("going on");
+        assertThat(notes).singleElement().asString().startsWith("continuing");
         assertThat(folder).isEmptyDirectory();
     }
 

@@ -14,7 +14,7 @@ public final class Trace {
     private static final long NANOS_PER_MICRO = 1_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private static final Pattern OF_GROUP = Pattern.compile("group |auto-admin: [0-9]+ group");
+    private static final Pattern OF_GROUP = Pattern.compile("group |auto-admin: [0-9]+ partition");
 
     private final int linesMax;
     private final Consumer<String> out;

@@ -25,7 +25,7 @@ public record DiskSpace(long freeBytes, long totalBytes) {
                 existing.toFile(); // A FileStore needs the table of mounts, which may be missing.
         long totalBytes = file.getTotalSpace();
         if (totalBytes == 0) {
-            throw new IOException(existing + ": the size of its file system cannot be told");
+            throw new IOException(existing + ": the size of its file system cannot be read");
         }
         return new DiskSpace(file.getUsableSpace(), totalBytes);
     }

@@ -156,7 +156,7 @@ public final class ReplaceableStore implements PartitionStore {
             if (wasCopyInUse || directories.present().equals(directories.store())) {
                 throw e;
             }
-            LOG.warn("the exchange goes on with the complete copy: {}", e.getMessage());
+            LOG.warn("the exchange continues with the complete copy: {}", e.getMessage());
         }
     }
 
@@ -253,7 +253,7 @@ public final class ReplaceableStore implements PartitionStore {
             replaced = true;
             return;
         }
-        LOG.info("the store {} is whole again", directories.store());
+        LOG.info("the store {} is intact again", directories.store());
     }
 
     /** A value that fails its own checksum leaves the files sound, and needs no salvage. */

@@ -125,7 +125,7 @@ final class RocksThrottle {
                                 .setDisableAutoCompactions(true)
                                 .build());
             } catch (RocksDBException e) {
-                LOG.warn("{} may go on compacting: {}", directory, e.getMessage());
+                LOG.warn("{} may still be compacting: {}", directory, e.getMessage());
             }
         }
     }

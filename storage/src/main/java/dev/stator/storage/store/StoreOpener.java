@@ -126,8 +126,7 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
     private Opened beginAnew(IOException damage) throws IOException {
         checkRoom();
         LOG.error(
-                "the store {} is damaged and begins anew; the other members of its groups fill it"
-                        + " again. Until then its files are kept as {}. {}",
+                "the store {} is damaged and starts empty; the other replicas of its partitions rebuild it. Until then its files are kept as {}. {}",
                 directories.store(),
                 directories.setAside(),
                 damage.getMessage());
@@ -137,7 +136,7 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
 
     void logSalvage(IOException damage) {
         LOG.error(
-                "the store {} has a damaged file; what is sound is copied into a new store. {}",
+                "the store {} has a damaged file; what is intact is copied into a new store. {}",
                 directories.store(),
                 damage.getMessage());
     }

@@ -90,7 +90,7 @@ final class ObjectRecords implements AutoCloseable {
     private String reasonOf(IOException failure) {
         return failure instanceof UnreadableFileException unreadable
                 ? unreadable.reason().fact()
-                : "it is not whole and sound "
+                : "it is not complete and valid "
                         + spec.compression()
                         + " ("
                         + Objects.requireNonNullElse(failure.getMessage(), "cut short")

@@ -150,7 +150,7 @@ final class WalReplay {
             throws IOException {
         if (seal.groupId() != number + 1 || !reader.isUnusedFrom(seal.end())) {
             throw new CorruptWalException(
-                    Segment.name(number), seal.end(), "the segment goes on after its seal");
+                    Segment.name(number), seal.end(), "the segment continues after its seal");
         }
     }
 
@@ -199,7 +199,7 @@ final class WalReplay {
         }
         if (groups.oldestNeeded(first) < first) {
             throw new CorruptWalException(
-                    Segment.name(first), 0, "a group needs a segment that was given up");
+                    Segment.name(first), 0, "a partition needs a segment that was given up");
         }
     }
 

@@ -242,7 +242,7 @@ class TransferRunsTest {
         bucket.objects.put("cut", Arrays.copyOf(whole, whole.length - 3));
 
         assertThat(load(Format.DYNAMODB_JSON, compression, 9).files().firstError())
-                .contains("not whole and sound " + compression);
+                .contains("not complete and valid " + compression);
     }
 
     @ParameterizedTest
@@ -538,7 +538,7 @@ class TransferRunsTest {
                                             Arrays.copyOf(second, length))
                                     .firstError())
                     .as("%d bytes", length)
-                    .contains("not whole and sound");
+                    .contains("not complete and valid");
         }
         second[0] ^= 1;
         assertThat(imported(Format.DYNAMODB_JSON, compression, first, second).errors()).isOne();

@@ -82,7 +82,7 @@ final class DiskFloorCommand implements Callable<Integer> {
         double seconds = result.elapsedNanos() / (double) TimeUnit.SECONDS.toNanos(1);
         double millis = standstills.getTotalCount() * standstills.getMean() / 1000;
         out.printf(
-                "A processor that only looked at the clock stood still for a millisecond or more %.1f times a second,"
+                "A busy processor was paused for a millisecond or more %.1f times a second,"
                         + " %.0f ms of each: p50 %.1f ms, max %.1f ms%n",
                 standstills.getTotalCount() / seconds,
                 millis / seconds,

@@ -208,7 +208,7 @@ final class ImportCommand implements Callable<Integer> {
         line.append(count(result.writeUnits())).append(" write units");
         if (result.replaced() > 0) {
             line.append(
-                    "; to keep replaced rows, create a table with a --key and --sort-key that tell them apart");
+                    "; to keep replaced rows, create a table with a --key and --sort-key that distinguish them");
         } else if (!result.knowsAllKeys()) {
             line.append("; not all keys were compared, so rows may have replaced others");
         }

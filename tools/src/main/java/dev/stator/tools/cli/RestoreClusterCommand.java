@@ -152,7 +152,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         say("");
         List<PlanEntry> promised = plan.entries().stream().filter(PlanEntry::isRestorable).toList();
         if (promised.isEmpty()) {
-            return end(plan, "Nothing can be restored to this moment.", ToolsCommand.FAILED);
+            return end(plan, "Nothing can be restored to this point in time.", ToolsCommand.FAILED);
         }
         if (plan.losesMore(isMomentGiven) && !isSet(acceptLoss)) {
             return end(

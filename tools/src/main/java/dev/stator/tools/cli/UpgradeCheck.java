@@ -181,7 +181,7 @@ final class UpgradeCheck implements AutoCloseable {
         for (EndpointTally tally : timed) {
             if (tally.rounds() < ROUNDS && tally.problems().isEmpty() && !settings.accepts()) {
                 problems.add(
-                        "the canary at %s has made only %d of %d rounds in %d s"
+                        "the canary at %s has completed only %d of %d rounds in %d s"
                                 .formatted(
                                         tally.endpoint(),
                                         tally.rounds(),

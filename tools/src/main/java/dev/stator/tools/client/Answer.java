@@ -114,7 +114,7 @@ public final class Answer {
             at = lineEnd + 2;
         }
         if (contentLength == UNKNOWN && !chunked) {
-            throw new MalformedAnswerException("an answer that does not tell its length");
+            throw new MalformedAnswerException("an answer that does not state its length");
         }
         return true;
     }

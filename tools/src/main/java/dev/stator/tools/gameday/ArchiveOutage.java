@@ -47,9 +47,9 @@ final class ArchiveOutage implements Fault {
                         .max()
                         .orElse(0);
         if (seconds < SPOOL_AGE_SECONDS_MIN) {
-            throw new IOException("no change waits in a spool");
+            throw new IOException("no change waits for its upload");
         }
-        return "changes have waited in a spool for %d s".formatted(seconds);
+        return "changes have waited for their upload for %d s".formatted(seconds);
     }
 
     @Override

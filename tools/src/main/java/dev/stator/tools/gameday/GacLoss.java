@@ -123,7 +123,8 @@ final class GacLoss implements Fault {
                 List.of(
                         new Check(
                                 "served without GAC",
-                                "%d to %d %% of the provision".formatted(PERCENT_MIN, PERCENT_MAX),
+                                "%d to %d %% of the provisioned capacity"
+                                        .formatted(PERCENT_MIN, PERCENT_MAX),
                                 percent + " %",
                                 percent >= PERCENT_MIN && percent <= PERCENT_MAX)),
                 List.of(

@@ -112,7 +112,7 @@ public final class GameDay {
         } catch (FindingException e) {
             throw new IOException(e.getMessage(), e);
         }
-        audience.tell("the cluster is whole, and warms up");
+        audience.tell("the cluster is healthy, and warms up");
         try (Clients _ = new Clients(ofClients, writes, new Timeline())) {
             TimeUnit.SECONDS.sleep(Math.min(plan.holdSeconds(), WARM_UP_SECONDS));
         }

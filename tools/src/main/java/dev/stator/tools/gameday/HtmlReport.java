@@ -41,9 +41,7 @@ public final class HtmlReport {
             """;
 
     private static final String TERMS =
-            "Time to detect runs from the fault to Stator's first report of it. Disruption is the time in which calls"
-                    + " failed or took more than 0.5 s. Time to recover runs from the end of the fault until the cluster is"
-                    + " whole. Plots shade the time of the fault.";
+            "Time to detect runs from the fault to Stator's first report of it. Disruption is the time in which calls failed or took more than 0.5 s. Time to recover runs from the end of the fault until the cluster is healthy. Plots shade the time of the fault.";
 
     private final StringBuilder html = new StringBuilder(HEAD);
 

@@ -87,7 +87,7 @@ abstract class PowerLoss implements Fault {
                                                         && member.is(ReplicaState.AWAY)))
                         .toList();
         if (groups.isEmpty()) {
-            throw new IOException("no group misses a member");
+            throw new IOException("no partition lacks a replica");
         }
         return groups;
     }
@@ -109,7 +109,7 @@ abstract class PowerLoss implements Fault {
                     .allMatch(group ->
                             group.members().stream()
                                     .anyMatch(member -> member.role().equals("LOG")))) {
-                throw new IOException("not every group has a log replica");
+                throw new IOException("not every partition has a log replica");
             }
             return "log replicas in the other rack stand in for %d replicas"
                     .formatted(groups.size());
@@ -129,7 +129,7 @@ abstract class PowerLoss implements Fault {
 
         @Override
         String effect(List<Node> lostNodes) throws IOException, InterruptedException {
-            return "%d groups miss a member; the control plane has moved to %s"
+            return "%d partitions lack a replica; the control plane has moved to %s"
                     .formatted(groupsOn(stage, lostNodes).size(), stage.controlPlane().name());
         }
     }

@@ -14,7 +14,7 @@ public enum Scenario {
             "All MemDS nodes lose their power, and come back empty.",
             new Objectives(10, 2, 30, 99.9)),
     GAC_LOST(
-            "All GAC nodes are cut off, while a throttled table is offered twice its provision.",
+            "All GAC nodes are cut off, while a throttled table is offered twice its provisioned capacity.",
             new Objectives(10, 2, 30, 99.9)),
     ARCHIVE_AWAY("The directory of the archive disappears.", new Objectives(15, 1, 30, 99.9)),
     SLOW_DISK(
@@ -27,7 +27,7 @@ public enum Scenario {
             "Ever more clients of another account give up after 1 s and retry at once.",
             new Objectives(20, 5, 15, 99.9)),
     COLD_RESTART(
-            "All nodes lose their power at one moment, and start again.",
+            "All nodes lose their power at the same time, and start again.",
             new Objectives(45, 45, 60, 0));
 
     private final String story;

@@ -54,7 +54,7 @@ final class ScenarioRun {
         try (Fault fault = fault()) {
             try {
                 repeat("the scenario cannot be prepared", fault::prepare);
-                stage.cluster().await("the cluster is not whole", stage::illness);
+                stage.cluster().await("the cluster is not healthy", stage::illness);
                 measure(fault, ofClients, acknowledged);
                 long endMillis = calls.all().getLast().dueMillis();
                 repeat("the scenario cannot be ended", () -> further = fault.finish(endMillis));
@@ -131,7 +131,7 @@ final class ScenarioRun {
                             return stage.illness();
                         });
         wholeMillis = OptionalLong.of(timeline.nowMillis());
-        note("the cluster is whole");
+        note("the cluster is healthy");
         awaitDetection(fault);
         TimeUnit.SECONDS.sleep(
                 Math.min(holdSeconds, fault.movesLeaders() ? HAND_BACK_SECONDS : CALM_SECONDS));

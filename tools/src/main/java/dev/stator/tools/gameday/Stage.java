@@ -75,7 +75,7 @@ record Stage(LocalCluster cluster, Balancer balancer, Connections operator, Path
                 .filter(group -> group.table().isEmpty())
                 .flatMap(group -> nodes(place -> place.name().equals(group.leader())).stream())
                 .findAny()
-                .orElseThrow(() -> new IOException("the system group has no leader"));
+                .orElseThrow(() -> new IOException("the metadata partition has no leader"));
     }
 
     /**

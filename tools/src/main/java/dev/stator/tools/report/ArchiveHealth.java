@@ -66,7 +66,7 @@ record ArchiveHealth(Archive archive) {
         String summary = lagSeconds().isEmpty() ? "" : "; archive: " + lag();
         long gaps = archive.tables().stream().mapToLong(table -> table.gaps().size()).sum();
         if (gaps > 0) {
-            summary += "; gaps in the archive's windows: " + gaps;
+            summary += "; gaps in the recovery windows: " + gaps;
         }
         if (archive.state() == ArchiveState.OPENING) {
             summary += "; the archive is not read yet";

@@ -50,7 +50,7 @@ public final class ArchiveTable {
         lines.add(TABLE_ROW.formatted("table", "days", "earliest", "latest"));
         archive.tables().forEach(this::addTable);
         lines.add("");
-        lines.add(NODE_ROW.formatted("node", "spool"));
+        lines.add(NODE_ROW.formatted("node", "upload queue"));
         for (SpoolingNode node : archive.nodes()) {
             lines.add(
                     NODE_ROW.formatted(
@@ -67,12 +67,12 @@ public final class ArchiveTable {
     private void addEpoch(ArchiveEpoch epoch) {
         lines.add("epoch %s since %s".formatted(epoch.epoch(), epoch.epochBegan()));
         epoch.epochCause().ifPresent(cause -> lines.add("the epoch before was left: " + cause));
-        archive.error().ifPresent(error -> lines.add("the archivist fails: " + error));
+        archive.error().ifPresent(error -> lines.add("the archiver fails: " + error));
         archive.archivist()
                 .filter(_ -> archive.state() == ArchiveState.OPEN)
                 .ifPresentOrElse(
                         this::addManifest,
-                        () -> lines.add("the archivist has not read the manifest yet"));
+                        () -> lines.add("the archiver has not read the manifest yet"));
     }
 
     private void addManifest(ArchivistStatus status) {
@@ -81,10 +81,10 @@ public final class ArchiveTable {
                         .formatted(
                                 status.manifest(),
                                 size(status.storedBytes()),
-                                Problem.counted(status.layers(), "layer")));
+                                Problem.counted(status.layers(), "file")));
         status.checked().ifPresent(time -> lines.add("all objects were checked at " + time));
         if (status.wantedBases() > 0) {
-            lines.add(Problem.counted(status.wantedBases(), "base") + " wanted");
+            lines.add("full copies of partitions to be taken: " + status.wantedBases());
         }
     }
 
@@ -104,7 +104,7 @@ public final class ArchiveTable {
                                     gap.from(),
                                     gap.to()
                                             .map(to -> "to " + to)
-                                            .orElse("until a new base ends it")));
+                                            .orElse("until a new full copy ends it")));
         }
     }
 
@@ -129,7 +129,7 @@ public final class ArchiveTable {
                 .formatted(
                         finding.found(),
                         finding.kind().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        finding.group().map(group -> " in group " + group).orElse(""),
+                        finding.group().map(group -> " in partition " + group).orElse(""),
                         finding.open() ? " (open)" : "",
                         finding.detail());
     }

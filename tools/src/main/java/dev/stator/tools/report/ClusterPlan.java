@@ -95,11 +95,11 @@ public final class ClusterPlan {
                 "archive   %s, cluster %s, last written %s"
                         .formatted(summary.from(), summary.cluster(), summary.lastWritten()));
         lines.add(
-                "moment    "
+                "time      "
                         + moment()
-                        + (isMomentGiven ? ", as given" : ", the latest that is whole"));
+                        + (isMomentGiven ? ", as given" : ", the latest that is complete"));
         lines.add(
-                "lost      every change after that moment, the records of streams, and client request tokens");
+                "lost      every change after that time, the records of streams, and client request tokens");
         summary.damage().forEach(damage -> lines.add("damage    " + damage));
         summary.notes().forEach(note -> lines.add("note      " + note));
         if (!isMomentGiven) {
@@ -138,7 +138,7 @@ public final class ClusterPlan {
                 .min(Comparator.naturalOrder())
                 .filter(_ -> moment().isBefore(recent) && !names.isEmpty())
                 .map(later ->
-                        "the moment is held back by %s; the other tables can be restored with --to %s"
+                        "the time is held back by %s; the other tables can be restored with --to %s"
                                 .formatted(names, later));
     }
 

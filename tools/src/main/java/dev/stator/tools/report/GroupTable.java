@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 
 /** The answer of ListGroups, for people to read: a line for each group. */
 public final class GroupTable {
-    private static final String ROW = "%-8s %-30s %-16s %s";
+    private static final String ROW = "%-9s %-30s %-16s %s";
 
     private GroupTable() {}
 
     public static String of(Groups page) {
         List<String> lines = new ArrayList<>();
-        lines.add(ROW.formatted("group", "table", "leader", "members"));
+        lines.add(ROW.formatted("partition", "table", "leader", "members"));
         for (Group group : page.groups()) {
             lines.add(
                     ROW.formatted(

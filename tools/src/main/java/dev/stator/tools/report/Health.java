@@ -276,7 +276,7 @@ public final class Health {
     /** Returns one line for a healthy cluster; else the status, and a line for each problem. */
     public String forPeople() {
         if (isHealthy()) {
-            return "healthy: %s, each with a leader and three whole replicas%s%s"
+            return "healthy: %s, each with a leader and three complete replicas%s%s"
                     .formatted(
                             Problem.counted(partitions, "partition"),
                             unanswering.isEmpty()

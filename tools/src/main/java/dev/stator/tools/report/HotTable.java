@@ -62,7 +62,7 @@ public final class HotTable {
             lines.add("");
             lines.add("no keys are counted; to count those of a table:");
             lines.add(
-                    "  aws dynamodb update-contributor-insights --table-name NAME --contributor-insights-action ENABLE");
+                    "  aws dynamodb update-contributor-insights --table-name NAME --contributor-insights-action ENABLE --endpoint-url URL");
         }
         for (CountedNode node : answer.nodes()) {
             if (!node.answered()) {

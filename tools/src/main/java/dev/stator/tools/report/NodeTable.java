@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** The answer of ListNodes, for people to read. */
 public final class NodeTable {
-    private static final String ROW = "%-20s %-8s %-9s %9s %7s %7s  %-8s %17s %5s  %s";
+    private static final String ROW = "%-20s %-8s %-9s %9s %8s %7s  %-8s %17s %5s  %s";
     private static final double GIB = 1L << 30;
 
     private NodeTable() {}
@@ -24,7 +24,7 @@ public final class NodeTable {
                         "zone",
                         "state",
                         "replicas",
-                        "whole",
+                        "complete",
                         "leads",
                         "rack",
                         "free",
@@ -57,13 +57,11 @@ public final class NodeTable {
                         .toList();
         List<String> unheard =
                 nodes.stream().filter(node -> !node.isAnswering()).map(ListedNode::name).toList();
-        return "node %s hears %s%s"
+        return "node %s reaches %s%s"
                 .formatted(
                         self,
                         heard.isEmpty() ? "no other node" : String.join(", ", heard),
-                        unheard.isEmpty()
-                                ? ""
-                                : "; it does not hear " + String.join(", ", unheard));
+                        unheard.isEmpty() ? "" : "; it cannot reach " + String.join(", ", unheard));
     }
 
     private static String row(ListedNode node, boolean isAsHeard) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The partitions of all pages of ListPartitions: one by one, or summed up by table. */
 public record PartitionTable(List<Partition> partitions) {
-    private static final String PARTITION_ROW = "%-30s %-8s %-17s %-12s %10s %12s %8s %8s  %s";
+    private static final String PARTITION_ROW = "%-30s %-9s %-17s %-12s %10s %12s %8s %8s  %s";
     private static final String TABLE_ROW = "%-30s %10s %10s %12s %8s %8s %4s %9s";
 
     /** Of a key, in hexadecimal digits: its hash. */
@@ -44,7 +44,7 @@ public record PartitionTable(List<Partition> partitions) {
                 : lines(
                         PARTITION_ROW.formatted(
                                 "table",
-                                "group",
+                                "partition",
                                 "first key",
                                 "leader",
                                 "items",

@@ -41,15 +41,15 @@ public final class Problem {
                 "These partitions accept no writes. The problems that follow are the causes.",
                 new SameAs("NoLeader")),
         NO_WHOLE_REPLICA(
-                "no whole replica",
+                "no complete replica",
                 "These partitions have no complete replica.",
                 new SameAs("ReplicasMissing")),
         ONE_WHOLE_REPLICA(
-                "two of three replicas are not whole",
+                "two of three replicas are not complete",
                 "These partitions have only one complete replica.",
                 new SameAs("ReplicasMissing")),
         TWO_WHOLE_REPLICAS(
-                "one of three replicas is not whole",
+                "one of three replicas is not complete",
                 "These partitions have only two complete replicas.",
                 new SameAs("ReplicasMissing")),
         SCRUB_FINDING(
@@ -85,7 +85,7 @@ public final class Problem {
                 new SameAs("ReplicasMissing")),
         BACKUP_LOST("backups are lost", "Backups cannot be restored.", new SameAs("BackupsLost")),
         WINDOW_LOST(
-                "restorable moments are lost",
+                "restore points are lost",
                 "Parts of a recovery window cannot be restored.",
                 new SameAs("BackupsLost")),
         ARCHIVE_FINDING(
@@ -97,7 +97,7 @@ public final class Problem {
                 "A table or the backups do not fit into the archive in the data directory of `stator start`.",
                 new Action("Delete backups, or raise `--archive-size`.")),
         ARCHIVIST_FAILS(
-                "the archivist fails",
+                "the archiver fails",
                 "The node that maintains the archive cannot do so.",
                 new SameAs("ArchiveFails")),
         UPLOAD_FAILS(
@@ -183,7 +183,7 @@ public final class Problem {
                                 head,
                                 counted(partitions, "partition"),
                                 named("table", namedTables(), tables.size()),
-                                named("group", groups, partitions));
+                                named("partition", groups, partitions));
     }
 
     /** Returns one line for this cause and its effect, if both concern as many partitions. */

@@ -34,7 +34,7 @@ final class ScrubLines {
         List<String> missed = new ArrayList<>(last.missed());
         switch (last.archive()) {
             case "COMPARED" -> copies.add("archive");
-            case "AWAY" -> missed.add("archive (away or behind)");
+            case "AWAY" -> missed.add("archive (unreachable or behind)");
             case "GAP" -> missed.add("archive (gap)");
             case "DAMAGED" -> missed.add("archive (damaged)");
             default -> {}

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** All pages of one listing by ListScrubs. */
 public final class ScrubTable {
-    private static final String ROW = "%-8s %-30s %-18s %s";
+    private static final String ROW = "%-9s %-30s %-18s %s";
 
     private final List<ScrubbedGroup> groups = new ArrayList<>();
     private List<ScrubbedNode> nodes = List.of();
@@ -75,7 +75,7 @@ public final class ScrubTable {
 
     public String forPeople() {
         List<String> lines = new ArrayList<>();
-        lines.add(ROW.formatted("group", "table", "verified", "against"));
+        lines.add(ROW.formatted("partition", "table", "verified", "against"));
         for (ScrubbedGroup group : groups) {
             lines.add(
                     ROW.formatted(
@@ -101,7 +101,7 @@ public final class ScrubTable {
 
     private static String files(FileCheck files) {
         List<String> damaged = files.damagedFiles();
-        String result = damaged.isEmpty() ? "sound" : "damaged: " + String.join(", ", damaged);
+        String result = damaged.isEmpty() ? "intact" : "damaged: " + String.join(", ", damaged);
         return files.checked()
                 .map(time -> "checked %s, %s".formatted(time, result))
                 .orElse("not checked since its start");

@@ -70,7 +70,7 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
                 "objects of the archive: "
                         + archive.checked().map(time -> "checked " + time).orElse("not checked yet")
                         + archive.error()
-                                .map(error -> "; the archivist fails: " + error)
+                                .map(error -> "; the archiver fails: " + error)
                                 .orElse(""));
         findings.forEach(finding -> lines.add("  " + ArchiveTable.finding(finding)));
         return lines;

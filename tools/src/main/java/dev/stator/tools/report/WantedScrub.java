@@ -175,7 +175,7 @@ public final class WantedScrub {
         return last.forPeople()
                 + System.lineSeparator()
                 + verdict
-                + (last.lost() == 0 ? "" : "; lost backups and windows: " + last.lost());
+                + (last.lost() == 0 ? "" : "; lost backups and recovery windows: " + last.lost());
     }
 
     public String asJson() {

@@ -39,7 +39,8 @@ final class AskedTypes {
                                     + " had no effect: "
                                     + (other == null
                                             ? "no row has a value of that name"
-                                            : "the file or the table's key makes it " + other));
+                                            : "the file or the table's key gives it the type "
+                                                    + other));
                 });
     }
 }

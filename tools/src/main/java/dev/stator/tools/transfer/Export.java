@@ -58,7 +58,7 @@ public final class Export {
                     target.kept()
                             .ifPresent(file ->
                                     progress.note(
-                                            "%,d items are kept in %s; the same command goes on behind them"
+                                            "%,d items are kept in %s; run the same command again to continue"
                                                     .formatted(target.state().items(), file)));
                 }
             }

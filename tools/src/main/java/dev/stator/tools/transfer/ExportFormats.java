@@ -97,7 +97,7 @@ final class ExportFormats {
     }
 
     private static IOException damaged(Path pages, BadRecordException cause) {
-        return new IOException(pages + " is damaged; --restart begins anew", cause);
+        return new IOException(pages + " is damaged; --restart starts over", cause);
     }
 
     /**

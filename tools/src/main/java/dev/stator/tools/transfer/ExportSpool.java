@@ -86,11 +86,11 @@ final class ExportSpool implements AutoCloseable {
             objection = "is older than " + PAUSE_MAX.toHours() + " hours";
         } else {
             notes.accept(
-                    "the export of %s goes on behind %,d items; --restart begins anew"
+                    "the export of %s continues after %,d items; --restart starts over"
                             .formatted(state.get().began(), state.get().items()));
             return state;
         }
-        notes.accept("the interrupted export in " + path + " " + objection + "; beginning anew");
+        notes.accept("the interrupted export in " + path + " " + objection + "; starting over");
         return Optional.empty();
     }
 

@@ -76,7 +76,7 @@ public final class Import {
         Totals before = course.restart() ? Totals.NONE : state.read().orElse(Totals.NONE);
         if (before.records() > 0) {
             progress.note(
-                    "goes on behind row %,d, where it was interrupted (%s; --restart begins anew)"
+                    "continues after row %,d, where it was interrupted (%s; --restart starts over)"
                             .formatted(before.records(), course.state()));
         }
         try (BadRowLog badRows =
@@ -248,7 +248,7 @@ public final class Import {
         if (toMake != null && totals.bad() == 0) {
             toMake.make();
         } else if (toMake != null && totals.bad() == totals.records()) {
-            progress.note("made no table " + plan.table() + ", as no row fits it");
+            progress.note("created no table " + plan.table() + ", as no row fits it");
         }
     }
 
@@ -265,7 +265,7 @@ public final class Import {
         if (!exists && !plan.course().restart() && before.orElse(Totals.NONE).records() > 0) {
             state.delete();
             throw new TransferException(
-                    "the table %s, which an earlier run has loaded, is gone; the next run begins anew"
+                    "the table %s, which an earlier run has loaded, is gone; the next run starts over"
                             .formatted(plan.table()));
         }
         if (!exists) {

@@ -81,7 +81,7 @@ final class NewTable {
             throws RefusedException, TransferException, InterruptedException {
         try {
             client.send("CreateTable", request);
-            progress.note("made the table " + name);
+            progress.note("created the table " + name);
         } catch (RefusedException e) {
             // Another import may have made it meanwhile.
             if (!e.errorType().equals("ResourceInUseException")) {

@@ -126,7 +126,7 @@ final class StreamShardReader {
             notes.accept(
                     "the iterator of "
                             + shardId
-                            + " has expired; going on with its records since "
+                            + " has expired; continuing with its records since "
                             + Instant.ofEpochSecond(since.get().getEpochSecond()));
         }
         iterator =

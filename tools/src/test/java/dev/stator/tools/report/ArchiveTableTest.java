@@ -30,21 +30,21 @@ class ArchiveTableTest {
                         archive s3://backups
                         epoch 00000000000000ab since 2026-01-01T00:00:00Z
                         the epoch before was left: a copy
-                        manifest 7: 20 MiB in 2 layers
-                        1 base wanted
+                        manifest 7: 20 MiB in 2 files
+                        full copies of partitions to be taken: 1
 
                         table                          days  earliest                     latest
                         (metadata)                        7  none yet                     -
                         music                             7  2026-01-01T00:00:01Z         2026-01-01T09:00:00Z (75 s ago)
                           gap from 2026-01-01T01:00:00Z to 2026-01-01T02:00:00Z
-                          gap from 2026-01-01T08:00:00Z until a new base ends it
+                          gap from 2026-01-01T08:00:00Z until a new full copy ends it
 
-                        node                           spool
+                        node                           upload queue
                         alpha                          empty
                         beta                           1 KiB, the oldest for 5 min; 2 KiB given up; the upload fails: no route
                         gamma                          no answer
 
-                        2026-01-01T08:02:00Z object missing in group 3 (open): a layer is gone\
+                        2026-01-01T08:02:00Z object missing in partition 3 (open): a layer is gone\
                         """);
     }
 

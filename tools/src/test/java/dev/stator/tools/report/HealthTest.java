@@ -54,7 +54,7 @@ class HealthTest {
         assertThat(health.isHealthy()).isTrue();
         assertThat(health.forPeople())
                 .isEqualTo(
-                        "healthy: 2 partitions, each with a leader and three whole replicas; no answer from d, which no partition needs");
+                        "healthy: 2 partitions, each with a leader and three complete replicas; no answer from d, which no partition needs");
         assertThat(health.asJson())
                 .isEqualTo(json("{'Status':'HEALTHY','Partitions':2,'Problems':[]}"));
     }
@@ -70,16 +70,16 @@ class HealthTest {
         assertThat(health.forPeople().lines())
                 .containsExactly(
                         "unhealthy:",
-                        "  no leader: 1 partition (table songs; group 4)",
-                        "  no whole replica: 1 partition (table songs; group 4)",
-                        "  two of three replicas are not whole: 1 partition (table songs; group 3)",
-                        "  one of three replicas is not whole: 1 partition (table songs; group 2)",
-                        "  node a has damaged replicas: 1 partition (table songs; group 4)",
-                        "  node c has replicas that have stopped: 1 partition (table songs; group 4)",
-                        "  node b does not answer: 1 partition (table songs; group 3)",
-                        "  node b lacks replicas that it should have: 1 partition (table songs; group 4)",
-                        "  node c waits for items: 1 partition (table songs; group 3)",
-                        "  node c is behind the leader: 1 partition (table songs; group 2)");
+                        "  no leader: 1 partition (table songs; partition 4)",
+                        "  no complete replica: 1 partition (table songs; partition 4)",
+                        "  two of three replicas are not complete: 1 partition (table songs; partition 3)",
+                        "  one of three replicas is not complete: 1 partition (table songs; partition 2)",
+                        "  node a has damaged replicas: 1 partition (table songs; partition 4)",
+                        "  node c has replicas that have stopped: 1 partition (table songs; partition 4)",
+                        "  node b does not answer: 1 partition (table songs; partition 3)",
+                        "  node b lacks replicas that it should have: 1 partition (table songs; partition 4)",
+                        "  node c waits for items: 1 partition (table songs; partition 3)",
+                        "  node c is behind the leader: 1 partition (table songs; partition 2)");
     }
 
     @Test
@@ -97,7 +97,7 @@ class HealthTest {
         assertThat(health.forPeople())
                 .startsWith("healthy")
                 .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z")
-                .contains("gaps in the archive's windows: 1");
+                .contains("gaps in the recovery windows: 1");
         assertThat(health.asJson()).contains(json("'ArchiveLagSeconds':30"));
     }
 
@@ -119,7 +119,7 @@ class HealthTest {
                 .containsSubsequence(
                         "unhealthy",
                         "the archive has an open finding: x is missing",
-                        "the archivist fails: refused",
+                        "the archiver fails: refused",
                         "node b cannot upload to the archive: timed out",
                         "more than 5 minutes behind")
                 .doesNotContain("node a");
@@ -153,7 +153,10 @@ class HealthTest {
                 Answers.archive(
                         "{'LostBackups':3,'LostWindows':1,'Losses':[{'Kind':'BACKUP','Id':'b','Detail':'why'}]}"));
         assertThat(health.forPeople())
-                .contains("unhealthy", "backups are lost: why; and 2 more", "moments are lost: 1");
+                .contains(
+                        "unhealthy",
+                        "backups are lost: why; and 2 more",
+                        "restore points are lost: 1");
         assertThat(health.setLossesAside()).hasSize(3);
         assertThat(health.isHealthy()).isTrue();
     }
@@ -170,7 +173,7 @@ class HealthTest {
     @Test
     void aLogReplicaIsNoWholeReplica() {
         assertThat(health(group(2, "a", "OK", "OK", "OK ABSENT", "OK LOG")).forPeople())
-                .contains("one of three replicas is not whole", "node c has no vote");
+                .contains("one of three replicas is not complete", "node c has no vote");
     }
 
     @Test
@@ -215,7 +218,7 @@ class HealthTest {
         assertThat(health.forPeople().lines())
                 .containsExactly(
                         "unhealthy:",
-                        "  node c does not answer: 10000 partitions (table songs; groups 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...); one of three replicas is not whole");
+                        "  node c does not answer: 10000 partitions (table songs; partitions 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...); one of three replicas is not complete");
         assertThat(health.asJson()).contains("TWO_WHOLE_REPLICAS", "AWAY");
     }
 
@@ -260,7 +263,7 @@ class HealthTest {
 
         assertThat(health.forPeople())
                 .contains(
-                        "not verified by the scrub for two periods: 1 partition (table old; group 3)");
+                        "not verified by the scrub for two periods: 1 partition (table old; partition 3)");
         assertThat(health.asJson())
                 .contains("\"OldestVerificationSeconds\":200000,\"ScrubFindings\":0");
     }

@@ -203,7 +203,7 @@ public final class ArchiveAdmin {
                                 && isArchived(table)
                                 && context.tables().find(table).isPresent())
                 .map(window ->
-                        "the archive has moments up to %s, so a wall clock was ahead or is behind. Try again when the clocks are right"
+                        "the archive has restore points up to %s, so a wall clock was ahead or is behind. Try again when the clocks are right"
                                 .formatted(
                                         Instant.EPOCH.plus(
                                                 window.latestMicros(), ChronoUnit.MICROS)));

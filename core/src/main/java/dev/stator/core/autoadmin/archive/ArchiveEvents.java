@@ -57,7 +57,7 @@ final class ArchiveEvents {
     }
 
     void see(ArchiveStatus status) {
-        archivist.see(status.lastError(), "the archivist");
+        archivist.see(status.lastError(), "the archiver");
         if (status.state() != ArchiveStatus.State.OPEN) {
             return;
         }
@@ -86,7 +86,7 @@ final class ArchiveEvents {
     }
 
     private void tell(Finding finding) {
-        String where = finding.group().map(group -> " in group " + group.value()).orElse("");
+        String where = finding.group().map(group -> " in partition " + group.value()).orElse("");
         context.journal()
                 .note("the archive has a finding%s: %s".formatted(where, finding.detail()));
     }
@@ -98,7 +98,9 @@ final class ArchiveEvents {
         trouble.lostBytes = spool.lostBytes();
         if (hasLost && !trouble.isLossTold) {
             context.journal()
-                    .note("the spool of node '%s' is full, and gives entries up".formatted(name));
+                    .note(
+                            "the upload queue of node '%s' is full, and drops changes"
+                                    .formatted(name));
             trouble.isLossTold = true;
         }
         if (!hasLost || !spool.lastError().isEmpty()) {

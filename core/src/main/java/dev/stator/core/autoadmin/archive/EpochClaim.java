@@ -218,7 +218,7 @@ final class EpochClaim {
             earlier.remove(least);
             context.journal()
                     .note(
-                            "the archive has more than %d earlier epochs, and epoch %016x leaves the windows"
+                            "the archive has more than %d earlier epochs, and epoch %016x leaves the recovery windows"
                                     .formatted(EARLIER_MAX, least.epoch()));
         }
         return next.with(

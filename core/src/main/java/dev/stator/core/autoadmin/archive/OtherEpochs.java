@@ -225,7 +225,7 @@ final class OtherEpochs {
                     && !earlier.damage().isAccepted(TableId.NONE)) {
                 context.journal()
                         .note(
-                                "the archive is back in its place, and windows may have a gap from %s to %s: %s"
+                                "the archive is back in its place, and recovery windows may have a gap from %s to %s: %s"
                                         .formatted(
                                                 Instant.ofEpochMilli(earlier.sinceMillis()),
                                                 Instant.ofEpochMilli(earlier.leftMillis()),

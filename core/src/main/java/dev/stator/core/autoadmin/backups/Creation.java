@@ -236,7 +236,7 @@ final class Creation {
         if (wasTooLarge) {
             return failed(BackupRules.FULL);
         }
-        String cause = "the archive has no moment of the deleted table";
+        String cause = "the archive has no restore point of the deleted table";
         return recordsLosses()
                 ? Optional.of(new Backup.Lost(Optional.empty(), cause))
                 : failed(cause);

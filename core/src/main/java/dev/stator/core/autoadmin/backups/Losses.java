@@ -46,7 +46,7 @@ final class Losses {
 
     private static final ApiError NOT_STORED =
             new ApiError.ResourceInUse(
-                    "The archive has not stored the acceptance yet, and goes on trying: repeat the command");
+                    "The archive has not stored the acceptance yet, and keeps trying: repeat the command");
 
     /** A record holds so much of a cause. */
     private static final int CAUSE_LENGTH_MAX = 500;
@@ -203,7 +203,8 @@ final class Losses {
             context.tables().all().stream()
                     .filter(Losses::promisesWindow)
                     .forEach(record ->
-                            details.put(record.id(), "in its whole window: " + NO_ARCHIVE));
+                            details.put(
+                                    record.id(), "in its entire recovery window: " + NO_ARCHIVE));
             return details;
         }
         NavigableMap<TableId, ArchivedMoments.Loss> joined = new TreeMap<>();
@@ -254,7 +255,7 @@ final class Losses {
                 WINDOW + table.value(),
                 identity.map(TableIdentity::accountId),
                 identity.map(TableIdentity::name),
-                "moments of %s %s".formatted(owner, detail));
+                "restore points of %s %s".formatted(owner, detail));
     }
 
     private static Loss listed(Backup backup) {

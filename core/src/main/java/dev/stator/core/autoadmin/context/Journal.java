@@ -72,8 +72,8 @@ public final class Journal {
                         .collect(Collectors.joining(", "));
         note(
                 groups.size() == 1
-                        ? "1 group: %s (group %s)".formatted(reason, named)
-                        : "%d groups: %s (groups %s%s)"
+                        ? "1 partition: %s (partition %s)".formatted(reason, named)
+                        : "%d partitions: %s (partitions %s%s)"
                                 .formatted(
                                         groups.size(),
                                         reason,

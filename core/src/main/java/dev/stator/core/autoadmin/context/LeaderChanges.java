@@ -58,7 +58,7 @@ public final class LeaderChanges {
 
     private static String reason(Change change, AdminContext context) {
         if (context.failures().isAway(change.from())) {
-            return "which is away";
+            return "which is down";
         }
         return switch (change.sign()) {
             case LEFT_THE_GROUP -> "whose replica has moved";

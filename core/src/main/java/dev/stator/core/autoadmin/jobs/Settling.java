@@ -52,7 +52,7 @@ public final class Settling {
                         && waitedMillis < SETTLING_MILLIS
                         && !hasReached(source, atMicros);
         return waits
-                ? Optional.of(outage().orElse("the archive has not reached the moment yet"))
+                ? Optional.of(outage().orElse("the archive has not reached that point in time yet"))
                 : Optional.empty();
     }
 

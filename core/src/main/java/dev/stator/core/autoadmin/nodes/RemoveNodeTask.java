@@ -74,7 +74,7 @@ final class RemoveNodeTask extends NodesTask {
 
     private static String notDrained(ClusterNode node) {
         return node.leaves()
-                ? "Node '%s' is not drained yet: wait until 'stator admin nodes' shows no replica on it; 'stator admin events' tells what holds them up"
+                ? "Node '%s' is not drained yet: wait until 'stator admin nodes' shows no replica on it; 'stator admin events' shows what delays them"
                         .formatted(node.name())
                 : "Node '%1$s' is not drained: run 'stator admin drain %1$s' first, so that its replicas go to others"
                         .formatted(node.name());

@@ -92,7 +92,7 @@ final class Presence implements Succession.Nodes {
     public String reasonOfEnd(NodeId node) {
         return context.records().nodes().find(node).filter(ClusterNode::leaves).isPresent()
                 ? isAway(node) ? "an operator has given it up" : "it is drained"
-                : "it has been away for long";
+                : "it has been down for long";
     }
 
     @Override

@@ -192,7 +192,7 @@ final class Succession {
                         isGivenUp
                                 ? "the replica on node '%s' moves to another one: %s"
                                         .formatted(node, nodes.reasonOfEnd(gone.node()))
-                                : "a log replica stands in for the one on node '%s', which is away"
+                                : "a log replica stands in for the one on node '%s', which is down"
                                         .formatted(node)));
     }
 

@@ -30,7 +30,7 @@ final class RecoveryErrors {
 
     static ApiError noBaseYet(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
-                "The archive has no base of table '"
+                "The archive has no full copy of table '"
                         + tableName
                         + "' yet. 'stator admin archive' shows whether one is on its way");
     }

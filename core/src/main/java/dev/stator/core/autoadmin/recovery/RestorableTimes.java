@@ -82,12 +82,12 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
         return gapAt(atMillis)
                 .map(gap ->
                         new ApiError.InvalidRestoreTime(
-                                "%s lies in a gap of the archive, from '%s' %s"
+                                "%s is in a gap of the archive, from '%s' %s"
                                         .formatted(
                                                 asked,
                                                 instant(gap.fromMicros()),
                                                 gap.toMicros() == Gap.OPEN
-                                                        ? "until a new base is taken"
+                                                        ? "until a new full copy is taken"
                                                         : "to '" + instant(gap.toMicros()) + "'")));
     }
 

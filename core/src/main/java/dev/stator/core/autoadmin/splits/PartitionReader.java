@@ -48,7 +48,7 @@ final class PartitionReader {
         if (after != 0) {
             return new AdminResponse.Failed(
                     new ApiError.Validation(
-                            "StartAfter names no group of a table: list the partitions anew"));
+                            "StartAfter names no partition of a table: list the partitions again"));
         }
         boolean more = page.size() > PAGE_PARTITIONS;
         return new AdminResponse.Partitions(more ? page.subList(0, PAGE_PARTITIONS) : page, more);

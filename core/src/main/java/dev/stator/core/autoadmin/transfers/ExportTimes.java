@@ -164,7 +164,7 @@ final class ExportTimes {
                         ? new ApiError.ServiceUnavailable(
                                 "The archive is not open yet, or its object store does not answer")
                         : new ApiError.PointInTimeRecoveryUnavailable(
-                                "The archive has no base of table '"
+                                "The archive has no full copy of table '"
                                         + table.name()
                                         + "' yet. 'stator admin archive' shows whether one is on its way"));
     }

@@ -31,7 +31,7 @@ final class CallMembers {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw ApiException.validation(member + " must be a number of a group");
+            throw ApiException.validation(member + " must be the number of a partition");
         }
     }
 

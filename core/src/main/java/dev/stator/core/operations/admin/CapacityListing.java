@@ -62,7 +62,8 @@ final class CapacityListing {
         Set<Long> processes = new TreeSet<>();
         List<CountedNode> nodes = new ArrayList<>();
         ApiError refusal =
-                new ApiError.ServiceUnavailable("No node has told what its routers have counted");
+                new ApiError.ServiceUnavailable(
+                        "No node has reported what its routers have counted");
         int millis = 0;
         for (NodeAnswer answer : answers) {
             AdminResponse response = answer.response().orElse(null);

@@ -65,7 +65,7 @@ final class ScrubListing {
         require(
                 call.passesAfter().size() <= ListScrubs.PASSES_MAX
                         && call.passesAfter().values().stream().allMatch(after -> after >= 0),
-                "PassesAfter takes at most %d groups, and no negative number"
+                "PassesAfter takes at most %d partitions, and no negative number"
                         .formatted(ListScrubs.PASSES_MAX));
         List<ScrubOrder.Pass> passes = new ArrayList<>();
         call.passesAfter()

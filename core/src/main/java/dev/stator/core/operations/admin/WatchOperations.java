@@ -126,7 +126,7 @@ final class WatchOperations {
                         call.subjects() > 0);
         if (query.points() > HistoryQuery.POINTS_MAX) {
             throw invalid(
-                    "That makes %d points, and %d are allowed: take a longer step"
+                    "That would be %d points, and %d are allowed: take a longer step"
                             .formatted(query.points(), HistoryQuery.POINTS_MAX));
         }
         return query;

@@ -495,7 +495,7 @@ class ArchiveAdminTest {
         assertThat(events())
                 .containsOnlyOnce("a hole")
                 .containsOnlyOnce("fails: no route")
-                .containsOnlyOnce("gives entries up")
+                .containsOnlyOnce("drops changes")
                 .containsOnlyOnce("works again");
     }
 

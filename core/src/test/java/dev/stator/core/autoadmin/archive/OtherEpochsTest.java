@@ -173,7 +173,7 @@ class OtherEpochsTest implements OldArchivePort {
                                         new AdminRequest.RestoreArchivedTable(
                                                 ACCOUNT, "music", "target", recordedMillis + 1))
                                 .toString())
-                .contains("lies in a gap");
+                .contains("is in a gap");
     }
 
     @Test
@@ -288,7 +288,7 @@ class OtherEpochsTest implements OldArchivePort {
         moveTo("other", 0);
         store.windows = List.of();
         world.run(125_000);
-        assertThat(losses().toString()).contains("no moment of the deleted table");
+        assertThat(losses().toString()).contains("no restore point of the deleted table");
         find(first, true, new Uploaded(RUN, 5));
         assertThat(losses().shortBackups()).isOne();
         assertThat(ordered.getFirst().pins())

@@ -517,7 +517,7 @@ class BackupAdminTest {
 
         assertThat(losses().losses())
                 .singleElement()
-                .matches(loss -> loss.detail().contains("no moment"));
+                .matches(loss -> loss.detail().contains("no restore point"));
     }
 
     @Test

@@ -276,7 +276,7 @@ class RestoreJobTest {
             assertThat(refused(restore(TARGET, atMillis)).message()).contains("must be within");
         }
         assertThat(refused(restore(TARGET, enabledMillis + 2_999)).message())
-                .contains("lies in a gap");
+                .contains("is in a gap");
         assertThat(world.ask(restore(TARGET, enabledMillis + 3_000)))
                 .isInstanceOf(AdminResponse.Table.class);
     }

@@ -96,7 +96,7 @@ class RelocationTest {
         assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS / 2);
         assertThat(events())
                 .contains(
-                        "6 groups: the replica on node '%s' moves to node 'delta', which has fewer (groups "
+                        "6 partitions: the replica on node '%s' moves to node 'delta', which has fewer (partitions "
                                 .formatted(ALPHA));
 
         world.transmitted.clear();
@@ -192,7 +192,7 @@ class RelocationTest {
         world.changesMembers = true;
         world.run(10_000);
         assertThat(replicasOn(NODE_D)).isZero();
-        assertThat(events()).contains("4 groups: the members stay");
+        assertThat(events()).contains("4 partitions: the members stay");
     }
 
     @Test
@@ -252,7 +252,7 @@ class RelocationTest {
         assertThat(replacement(ALPHA)).as("once more").contains("leaves=true");
         assertThat(events())
                 .containsOnlyOnce("is dead, and is replaced")
-                .containsPattern("leads in place of node '%s', which is away".formatted(ALPHA));
+                .containsPattern("leads in place of node '%s', which is down".formatted(ALPHA));
     }
 
     @Test
@@ -292,7 +292,7 @@ class RelocationTest {
         world.run(1_500);
         world.lead(NODE_C);
         world.run(500);
-        assertThat(events()).contains("moves to another one: it is drained (groups 1, ");
+        assertThat(events()).contains("moves to another one: it is drained (partitions 1, ");
     }
 
     @Test
@@ -417,7 +417,7 @@ class RelocationTest {
         world.crash(NODE_C);
         world.run(40_000);
         assertThat(events())
-                .containsOnlyOnce("node '%s' is away".formatted(NODE_C))
+                .containsOnlyOnce("node '%s' is down".formatted(NODE_C))
                 .containsOnlyOnce("no node can stand in for node '%s'".formatted(NODE_C));
     }
 
@@ -437,7 +437,7 @@ class RelocationTest {
                 ((AdminResponse.Events) world.ask(new ListEvents()))
                         .events().stream()
                                 .filter(event ->
-                                        event.text().equals("node '%s' is away".formatted(ALPHA)))
+                                        event.text().equals("node '%s' is down".formatted(ALPHA)))
                                 .findFirst()
                                 .orElseThrow();
         assertThat(askedAtMillis - away.atMillis()).isBetween(30_000L, 30_060L);

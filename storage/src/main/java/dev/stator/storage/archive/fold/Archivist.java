@@ -124,7 +124,7 @@ public final class Archivist {
             }
         }
         if (latest == null) {
-            refusal = "none of its manifests is sound: " + damage.getFirst();
+            refusal = "none of its manifests is intact: " + damage.getFirst();
         } else if (!damage.isEmpty() && latest.head().version() >= 2) {
             refusal = "its latest manifest cannot be read: " + damage.getFirst();
         } else if (!numbers.isEmpty() && !claim.knownTokens().contains(latest.head().token())) {

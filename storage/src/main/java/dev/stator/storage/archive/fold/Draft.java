@@ -294,7 +294,7 @@ final class Draft {
                     Kind.CONTRADICTED,
                     chain,
                     lsn,
-                    "the archive's copy differs from the replicas at LSN %d, so earlier moments are restorable but in doubt"
+                    "the archive's copy differs from the replicas at LSN %d, so earlier points in time are restorable but in doubt"
                             .formatted(lsn));
         }
     }

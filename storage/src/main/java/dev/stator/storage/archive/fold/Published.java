@@ -71,7 +71,7 @@ final class Published {
                     wholePins.add(pin);
                 } else {
                     lostPins.put(
-                            pin, "a layer that was damaged at its last check is being read again");
+                            pin, "a file that was damaged at its last check is being read again");
                 }
             }
             if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {

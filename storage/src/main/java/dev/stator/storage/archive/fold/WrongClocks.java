@@ -440,7 +440,7 @@ final class WrongClocks {
                     Kind.LATE_WRITE,
                     chain,
                     lsn,
-                    "a wall clock was wrong, so the window has a gap from "
+                    "a wall clock was wrong, so the recovery window has a gap from "
                             + (gap.fromMicros() == 0
                                     ? "its start"
                                     : Instant.EPOCH.plus(gap.fromMicros(), ChronoUnit.MICROS)));

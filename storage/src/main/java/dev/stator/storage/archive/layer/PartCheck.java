@@ -107,7 +107,8 @@ public final class PartCheck {
                             name,
                             "it has " + bytes.length + " bytes instead of " + part.sizeBytes());
         } else if (head.getInt() != PartFormat.MAGIC || head.getInt() != PartFormat.VERSION) {
-            failure = new DamagedObjectException(name, "it does not begin as a part of a layer");
+            failure =
+                    new DamagedObjectException(name, "it does not begin as a part of a data file");
         }
         if (failure != null && !ending.isEmpty()) {
             failure = new DamagedObjectException(name + ending, "it is not as it was written");

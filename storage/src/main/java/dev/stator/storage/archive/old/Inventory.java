@@ -146,14 +146,14 @@ public final class Inventory {
     public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
         if (system.isEmpty()) {
             throw new NotInArchiveException(
-                    "the archive has no moment of the list of tables" + causes());
+                    "the archive has no restore point of the list of tables" + causes());
         }
         List<TableRecord> newest = tablesAt(system.latestMillis());
         List<TableRecord> chosen = chosen(newest, names);
         long at = atMillis.orElseGet(() -> latestWhole(chosen));
         if (!system.contains(at)) {
             throw new NotInArchiveException(
-                    "the archive does not have the moment %s; its latest is %s%s"
+                    "the archive does not have the point in time %s; its latest is %s%s"
                             .formatted(
                                     Instant.ofEpochMilli(at),
                                     Instant.ofEpochMilli(system.latestMillis()),
@@ -174,7 +174,7 @@ public final class Inventory {
                     planned(
                             record,
                             State.LEFT_OUT,
-                            "it was created after the moment, at "
+                            "it was created after that time, at "
                                     + Instant.ofEpochMilli(createdMillis)));
         }
         List<Planned> entries = new ArrayList<>(tables.values());
@@ -262,7 +262,8 @@ public final class Inventory {
         Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
         if (lsns.isEmpty() && system.isEmpty()) {
             throw new NotInArchiveException(
-                    "the archive has no moment of the list of tables and backups" + causes());
+                    "the archive has no restore point of the list of tables and backups"
+                            + causes());
         }
         return all(
                 lsns.isPresent()
@@ -313,7 +314,7 @@ public final class Inventory {
                                 && Moments.microsOf(Math.max(fromMillis, each.sinceMillis()))
                                         <= each.untilMicros())
                 .map(each ->
-                        "the moments from %s to %s were archived in %s, with --epoch %s"
+                        "the restore points from %s to %s were archived in %s, with --epoch %s"
                                 .formatted(
                                         Instant.ofEpochMilli(each.sinceMillis()),
                                         Instant.ofEpochMilli(
@@ -387,7 +388,7 @@ public final class Inventory {
                         planned(
                                 adopted,
                                 State.READY,
-                                "it lies in %s, cluster %s, epoch %s"
+                                "it is stored in %s, cluster %s, epoch %s"
                                         .formatted(
                                                 place.place(),
                                                 place.cluster(),
@@ -484,7 +485,7 @@ public final class Inventory {
         }
         if (!missing.isEmpty()) {
             throw new NotInArchiveException(
-                    "the archive has no table %s at that moment. A deleted table needs a moment before its deletion"
+                    "the archive has no table %s at that time. A deleted table needs a time before its deletion"
                             .formatted(String.join(", ", missing)));
         }
     }

@@ -130,7 +130,7 @@ public record Moments(List<Stretch> stretches) {
     @Override
     public String toString() {
         return isEmpty()
-                ? "no moment"
+                ? "no restore point"
                 : stretches.stream()
                         .map(each ->
                                 Instant.ofEpochMilli(each.fromMillis())

@@ -271,7 +271,7 @@ public final class OldArchive implements AutoCloseable {
     }
 
     private LastFold beginFold(long nowMicros) {
-        progress = "folding the last log objects";
+        progress = "applying the last log objects";
         // Each fold has a number of its own, so that no name of a layer is used twice.
         number = Math.max(number, published.head().number()) + 1;
         Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
@@ -350,7 +350,7 @@ public final class OldArchive implements AutoCloseable {
                         damage.add(String.valueOf(Place.withoutManifest(other).getMessage())));
         if (done.isCutShort()) {
             damage.add(
-                    "the log objects that were never folded are too many, and the last are left out");
+                    "the log objects that were never compacted are too many, and the last are left out");
         }
         long writtenMillis = Place.timeOf(published).toEpochMilli();
         view = new View(old, epoch, manifest, writtenMillis, damage, notes);
@@ -366,7 +366,7 @@ public final class OldArchive implements AutoCloseable {
                 .map(gap -> Math.min(gap.toMicros(), manifest.head().publishedMicros()))
                 .max(Long::compare)
                 .map(micros ->
-                        "some moments before %s are refused: %s"
+                        "some restore points before %s are refused: %s"
                                 .formatted(
                                         Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
                                         ArchivedMoments.WRONG_CLOCK));
@@ -384,7 +384,9 @@ public final class OldArchive implements AutoCloseable {
                     .ifPresent(bad -> notes.add(bad + "; a later manifest has replaced it"));
         }
         if (done.unfolded() > 0) {
-            notes.add("log objects that were not folded yet, and are included: " + done.unfolded());
+            notes.add(
+                    "log objects that were not compacted yet, and are included: "
+                            + done.unfolded());
         }
         if (done.leftOut() > 0 && folds < FOLDS_MAX) {
             notes.add(

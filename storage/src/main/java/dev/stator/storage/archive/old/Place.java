@@ -100,7 +100,7 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
 
     static IOException withoutManifest(Latest latest) {
         return new IOException(
-                "nothing can be restored from %s, which has no sound manifest%s"
+                "nothing can be restored from %s, which has no intact manifest%s"
                         .formatted(
                                 latest.epoch().prefix(),
                                 latest.damage().isEmpty()
@@ -165,7 +165,7 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
                                             manifest.tables().stream()
                                                     .filter(Place::isLiveTable)
                                                     .count()))
-                    .orElse("no sound manifest");
+                    .orElse("no intact manifest");
         } catch (WrongKeyException _) {
             return "encrypted with another key";
         }

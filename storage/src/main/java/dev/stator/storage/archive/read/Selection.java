@@ -55,10 +55,10 @@ record Selection(
                 manifest.table(id)
                         .orElseThrow(
                                 () -> new NotRestorableException("the archive has no table " + id));
-        String moment = "the moment " + Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+        String moment = "the time " + Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
         if (!table.keeps(micros)) {
             throw new NotRestorableException(
-                    "the archive no longer keeps %s of %s: the recovery period or the bound of size has moved the window past it"
+                    "the archive no longer keeps %s of %s: the recovery period or the size limit has moved the recovery window past it"
                             .formatted(moment, id));
         }
         Losses losses = new Losses(manifest, table);
@@ -102,7 +102,7 @@ record Selection(
         }
         if (ranks.size() < slices.size()) {
             throw new NotRestorableException(
-                    "the window of " + id + " has not reached " + moment, true);
+                    "the recovery window of " + id + " has not reached " + moment, true);
         }
         if (table.clocks().refuses(micros)) {
             throw inNoWindow(table, micros, moment);
@@ -119,7 +119,8 @@ record Selection(
     private static NotRestorableException inNoWindow(
             TableHistory table, long micros, String moment) {
         String cause = table.clocks().refuses(micros) ? ": " + ArchivedMoments.WRONG_CLOCK : "";
-        return new NotRestorableException("no window of " + table.id() + " has " + moment + cause);
+        return new NotRestorableException(
+                "no recovery window of " + table.id() + " has " + moment + cause);
     }
 
     /** Returns whether the newest span of a slice begins after the moment. */

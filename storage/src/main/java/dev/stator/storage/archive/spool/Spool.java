@@ -183,7 +183,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     private void lose(long bytes, String reason) {
         lostBytes.addAndGet(bytes);
         if (isLossTold.compareAndSet(false, true)) {
-            host.lost("the spool loses records for the archive, because " + reason);
+            host.lost("the upload queue drops changes for the archive, because " + reason);
         }
     }
 
@@ -335,7 +335,9 @@ public final class Spool implements SpoolIntake, AutoCloseable {
                 throw e;
             }
             if (isDamaged && file.isOfEarlierRun()) {
-                host.lost("the spool skips what a crash or damage has torn: " + e.getMessage());
+                host.lost(
+                        "the upload queue skips what a crash or damage has torn: "
+                                + e.getMessage());
             } else {
                 lose(file.sizeBytes() - offset, "it cannot be read: " + e.getMessage());
             }

@@ -206,7 +206,7 @@ final class SpoolFile {
     }
 
     private DamagedFileException damaged(long offset) {
-        return new DamagedFileException(name(), "the block at " + offset + " is not whole");
+        return new DamagedFileException(name(), "the block at " + offset + " is not intact");
     }
 
     private int checksum(long offset, ByteBuffer records) {

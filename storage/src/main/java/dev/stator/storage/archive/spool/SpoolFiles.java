@@ -66,7 +66,7 @@ final class SpoolFiles {
                 adopt(found.get());
             }
         } catch (IOException e) {
-            host.lost("the spool cannot be opened: " + e.getMessage());
+            host.lost("the upload queue cannot be opened: " + e.getMessage());
         }
     }
 
@@ -102,7 +102,7 @@ final class SpoolFiles {
                 state = SpoolState.decode(content.get());
             }
         } catch (DamagedFileException | OtherFormatException e) {
-            host.lost("the spool has forgotten its earlier uploads: " + e.getMessage());
+            host.lost("the upload queue has forgotten its earlier uploads: " + e.getMessage());
         }
     }
 
@@ -179,7 +179,7 @@ final class SpoolFiles {
     void giveWay() {
         long allowedBytes = allowedBytes();
         while (takenBytes() > allowedBytes && !held.isEmpty()) {
-            losses.lost(held.getLast().sizeBytes(), "it gives way at " + allowedBytes + " bytes");
+            losses.lost(held.getLast().sizeBytes(), "it is limited to " + allowedBytes + " bytes");
             delete(held.getLast());
         }
         while (bytes > allowedBytes && files.size() > 1) {
@@ -187,7 +187,7 @@ final class SpoolFiles {
             Invariants.check(
                     newest.number() > files.getFirst().number(),
                     "the oldest file, which may be uploading, never gives way");
-            losses.lost(newest.sizeBytes(), "it gives way at " + allowedBytes + " bytes");
+            losses.lost(newest.sizeBytes(), "it is limited to " + allowedBytes + " bytes");
             delete(newest);
         }
     }
@@ -222,7 +222,7 @@ final class SpoolFiles {
         try {
             file.close();
         } catch (IOException e) {
-            host.lost("a file of the spool cannot be closed: " + e.getMessage());
+            host.lost("a file of the upload queue cannot be closed: " + e.getMessage());
         }
         if (file.sizeBytes() == 0) {
             delete(file);
@@ -247,7 +247,7 @@ final class SpoolFiles {
         try {
             file.delete();
         } catch (IOException e) {
-            host.lost("a file of the spool cannot be deleted: " + e.getMessage());
+            host.lost("a file of the upload queue cannot be deleted: " + e.getMessage());
         }
     }
 
@@ -263,7 +263,7 @@ final class SpoolFiles {
                 directory.close();
             }
         } catch (IOException e) {
-            host.lost("the spool cannot be closed: " + e.getMessage());
+            host.lost("the upload queue cannot be closed: " + e.getMessage());
         }
     }
 }

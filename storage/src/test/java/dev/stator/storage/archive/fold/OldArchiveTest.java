@@ -211,7 +211,7 @@ class OldArchiveTest {
 
         alter(names("/manifests/").getFirst());
 
-        assertThatThrownBy(this::found).hasMessageContaining("has no sound manifest");
+        assertThatThrownBy(this::found).hasMessageContaining("has no intact manifest");
     }
 
     @Test

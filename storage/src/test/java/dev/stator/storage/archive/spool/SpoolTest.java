@@ -150,7 +150,7 @@ class SpoolTest extends SpoolFixture {
         passPeriod();
 
         assertThat(uploadedLsns()).contains(1L, 100L).doesNotContain(25L);
-        assertThat(told).singleElement().asString().contains("is not whole");
+        assertThat(told).singleElement().asString().contains("is not intact");
         assertThat(files()).isEmpty();
     }
 
