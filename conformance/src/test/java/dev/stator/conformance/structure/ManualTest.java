@@ -19,7 +19,15 @@ import org.junit.jupiter.api.Test;
 class ManualTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final int WORDS_MAX = 1_200;
+    private static final String[] FOR_USERS = {
+        "docs/start", "docs/use", "docs/protect", "docs/operate"
+    };
+
+    /** A new feature may add 1,000 words to the first limit, and 1,500 to the second. */
+    private static final int WORDS_FOR_USERS_MAX = 17_000;
+
+    private static final int WORDS_MAX = 44_000;
+    private static final int GLOSSARY_ENTRIES_MAX = 99;
 
     /** A word has a letter or digit, so that the rules of tables do not count. */
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]\\S*");
@@ -32,23 +40,35 @@ class ManualTest {
     private static final Pattern JOINED_LITERALS = Pattern.compile("\"\\s*\\+\\s*\"");
 
     @Test
-    void pagesForUsersAndOperatorsAreShort() throws IOException {
-        List<String> tooLong = new ArrayList<>();
-        for (Path page : files(".md", "docs/use", "docs/operate")) {
-            long words = WORD.matcher(Files.readString(page)).results().count();
-            if (words > WORDS_MAX) {
-                tooLong.add(words + " " + ROOT.relativize(page));
-            }
-        }
-        assertThat(tooLong).as("pages above %d words", WORDS_MAX).isEmpty();
+    void thePartsForUsersAndOperatorsAreShort() throws IOException {
+        assertThat(words(files(".md", FOR_USERS))).isLessThanOrEqualTo(WORDS_FOR_USERS_MAX);
+    }
+
+    @Test
+    void allThatIsNotGeneratedIsShort() throws IOException {
+        List<Path> written = pages();
+        written.removeIf(page -> page.startsWith(DOCS.resolve("reference")));
+        assertThat(words(written)).isLessThanOrEqualTo(WORDS_MAX);
+    }
+
+    @Test
+    void theGlossaryIsShortAndDefinesNoWordTwice() throws IOException {
+        List<String> rows =
+                FIRST_CELL
+                        .matcher(prose(DOCS.resolve("internals/glossary.md")))
+                        .results()
+                        .skip(1)
+                        .map(row -> row.group(1).strip().toLowerCase(Locale.ROOT))
+                        .toList();
+        assertThat(rows).hasSizeBetween(1, GLOSSARY_ENTRIES_MAX);
+        assertThat(rows.stream().flatMap(row -> Stream.of(row.split(", "))))
+                .doesNotHaveDuplicates();
     }
 
     @Test
     void linksLeadToFilesAndHeadings() throws IOException {
-        List<Path> pages = files(".md", "docs", "spec/README.md");
-        try (Stream<Path> top = Files.list(ROOT)) {
-            top.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-        }
+        List<Path> pages = pages();
+        pages.add(ROOT.resolve("spec/README.md"));
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (String link : found(LINK, prose(page))) {
@@ -62,9 +82,11 @@ class ManualTest {
 
     @Test
     void theIndexListsEveryPage() throws IOException {
-        assertThat(files(".md", "docs/use", "docs/operate", "docs/internals"))
-                .map(page -> DOCS.relativize(page).toString())
-                .isSubsetOf(found(LINK, prose(DOCS.resolve("README.md"))));
+        Set<Path> listed = new TreeSet<>(Set.of(DOCS.resolve("README.md")));
+        for (Path index : List.of(DOCS.resolve("README.md"), DOCS.resolve("adr/README.md"))) {
+            found(LINK, prose(index)).forEach(link -> listed.add(index.resolveSibling(link)));
+        }
+        assertThat(files(".md", "docs")).isSubsetOf(listed);
     }
 
     @Test
@@ -95,6 +117,23 @@ class ManualTest {
         messages.removeIf(message ->
                 Stream.of(message.split("…", -1)).map(String::strip).allMatch(sources::contains));
         assertThat(messages).as("messages that the code does not have").isEmpty();
+    }
+
+    /** Returns the pages of the manual and of the repository's top directory. */
+    private static List<Path> pages() throws IOException {
+        List<Path> pages = files(".md", "docs");
+        try (Stream<Path> top = Files.list(ROOT)) {
+            top.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+        }
+        return pages;
+    }
+
+    private static long words(List<Path> pages) throws IOException {
+        long words = 0;
+        for (Path page : pages) {
+            words += WORD.matcher(Files.readString(page)).results().count();
+        }
+        return words;
     }
 
     private static boolean resolves(Path page, String link) throws IOException {
