@@ -11,7 +11,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 
 /**
  * Sends the messages of an operator's call through a router, and answers with auto-admin's own
- * records. The checkers need what the call's answer leaves out, such as the archivist's tenure.
+ * records. The checkers need what the call's answer omits, such as the archivist's tenure.
  */
 record Inquiry(Operation operation, AdminRequest message) implements ApiRequest {
     record Told(AdminResponse response) implements ApiResponse {}
