@@ -2,13 +2,13 @@
 import { h, render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { connect, isOperator, keyId, requiresKey, signOut } from './api/client.js';
-import { CLUSTER_PAGES, DATA_PAGES } from './pages.js';
+import { CLUSTER_PAGES, DATA_PAGES, manualOf } from './pages.js';
 import { SignIn, SwitchAccount } from './sign-in.js';
 import { useAddress } from './ui/address.js';
 import { restart } from './ui/edits.js';
 import { useLoad } from './ui/hooks.js';
 import { html } from './ui/html.js';
-import { button, empty, failure, heading, shownModule } from './ui/parts.js';
+import { button, empty, failure, heading, manualLink, shownModule } from './ui/parts.js';
 import { toggleTheme, useTheme } from './ui/theme.js';
 
 /** @import {Page} from './pages.js' */
@@ -69,7 +69,9 @@ function Frame({ operates }) {
       </nav>
       <${Account} />
     </aside>
-    <main ref=${main} tabindex="-1">${page ? h(Content, { key: place, page, path }) : missing}</main>
+    <main ref=${main} tabindex="-1">
+      ${manualLink(manualOf(page, path))}${page ? h(Content, { key: place, page, path }) : missing}
+    </main>
   </div>`;
 }
 

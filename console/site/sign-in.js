@@ -4,7 +4,7 @@ import { dialog } from './ui/dialog.js';
 import { restart } from './ui/edits.js';
 import { useAction } from './ui/hooks.js';
 import { html } from './ui/html.js';
-import { failure, field, input, notice, onSubmit } from './ui/parts.js';
+import { failure, field, input, manualLink, notice, onSubmit } from './ui/parts.js';
 
 /** @param {import('./api/signature.js').AccessKey} key */
 const enter = (key) => restart(() => signIn(key));
@@ -26,6 +26,7 @@ export function SignIn({ refusal }) {
       ${!isSecureContext && notice('This connection is not encrypted. Whoever can change its traffic can take the key.', 'warn')}
       ${failure(action.error ?? refusal)}
       <button class="primary" aria-busy=${action.busy}>Sign in</button>
+      ${manualLink('operate/security')}
     </form>
   </main>`;
 }

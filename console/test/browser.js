@@ -23,8 +23,8 @@ export const launch = () =>
   });
 
 /** Calls the API from outside the browser. */
-export async function api(operation, request, key = OPERATOR) {
-  const url = new URL(ENDPOINT);
+export async function api(operation, request, key = OPERATOR, endpoint = ENDPOINT) {
+  const url = new URL(endpoint);
   const body = new TextEncoder().encode(JSON.stringify(request));
   const target = operation.includes('.') ? operation : `DynamoDB_20120810.${operation}`;
   const unsigned = { 'content-type': 'application/x-amz-json-1.0', 'x-amz-target': target };

@@ -221,6 +221,19 @@ test('every other page shows without an error, and fits a phone', async () => {
   }
 });
 
+test('a phone shows the status of a job without scrolling', async () => {
+  await visit(page, 'jobs');
+  const { x, width } = await page.getByRole('row', { name: 'copies-restored' }).locator('.badge').boundingBox();
+  assert.ok(x + width <= 390, `ends at ${x + width}`);
+});
+
+test('the nodes of one process have pages, and say what they share', async () => {
+  await visit(page, 'nodes/b');
+  await see(page, 'The 3 nodes run in one process');
+  await see(page, 'Replication lag');
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize().width);
+});
+
 test('a missing archive and its lost backups are told', async () => {
   const Losses = [{ Kind: 'BACKUP', Id: 'x', Detail: 'the cause of the loss' }];
   const json = { State: 'NONE', Tables: [], LostBackups: 1, LostWindows: 0, Losses };
@@ -230,7 +243,7 @@ test('a missing archive and its lost backups are told', async () => {
   await visit(page, 'archive');
   await see(page, 'the cause of the loss');
   await visit(page, 'overview');
-  await see(page, 'Reads, p99');
+  await see(page, 'Read latency, p99');
   await see(page, 'The cluster has no archive');
   await see(page, 'Lost: 1 backup');
   await page.unroute(`${SITE}/`, answer);

@@ -223,6 +223,48 @@ interface Alarm {
   Page: string;
 }
 
+interface NodeMetrics extends AskedNode, MetricData {
+  RpcAddress: string;
+  Process?: RunningProcess;
+}
+
+interface RunningProcess {
+  HttpAddress: string;
+  Version: string;
+  UptimeSeconds: number;
+  FeatureLevel: number;
+  Processors: number;
+  MemoryBudgetBytes: number;
+  Nodes: number;
+}
+
+interface MetricData {
+  From: number;
+  To: number;
+  StepSeconds: number;
+  Series: Array<Series>;
+}
+
+interface Series {
+  Name: string;
+  Index?: string;
+  Datapoints: Array<Datapoint>;
+}
+
+interface Datapoint {
+  Time: number;
+  Value: number;
+}
+
+interface TableMetrics extends MetricData {
+  Nodes: Array<MeteringNode>;
+}
+
+interface MeteringNode extends AskedNode {
+  Since?: number;
+  Full: boolean;
+}
+
 interface Capacity {
   Seconds: number;
   Resources: Array<Resource>;
@@ -442,6 +484,8 @@ interface OperatorCallAnswers {
   ListScrubs: Scrubs;
   DescribeAvailability: Availability;
   ListAlarms: Alarms;
+  DescribeNodeMetrics: NodeMetrics;
+  DescribeTableMetrics: TableMetrics;
   DescribeCapacity: Capacity;
   ConfigureThrottling: Throttling;
   DescribeArchive: Archive;

@@ -1,40 +1,67 @@
-import { time, visible, words } from '../ui/format.js';
+import { counted, time, visible } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
-import { badge, card, heading, notice, shown } from '../ui/parts.js';
-import { useAnswer } from './calls.js';
+import { badge, card, heading, manualLink, shown } from '../ui/parts.js';
+import { missingNodes, nodeLink, useAnswer } from './calls.js';
+import { byCause } from './causes.js';
 
-/** @type {import('../ui/grid.js').Column<Alarm>[]} */
-export const ALARM_COLUMNS = [
-  {
-    title: 'Severity',
-    cell: ({ Severity, Until }) => badge(words(Severity), Until ? 'plain' : Severity === 'CRITICAL' ? 'bad' : 'warn'),
-  },
-  {
-    title: 'Alarm',
-    kind: 'text',
-    cell: (alarm) =>
-      html`<strong>${alarm.Name}</strong> ${alarm.Subject && html`<bdi class="chip">${visible(alarm.Subject)}</bdi>`}
-        <div>${visible(alarm.Message, 1000)}</div><code class="muted">${alarm.Page}</code>`,
-  },
-  { title: 'Raised by', cell: (alarm) => alarm.Nodes.join(', ') },
-  { title: 'Since', cell: (alarm) => time(alarm.Since) },
+/** @import {Cause} from './causes.js' */
+
+/** @param {string} name */
+const alarmLink = (name) => manualLink(`reference/alarms#${name.toLowerCase()}`, name);
+
+/** @param {Alarm} alarm */
+const subject = ({ Subject }) => Subject && html`<bdi class="chip">${visible(Subject)}</bdi>`;
+
+/** @param {Cause} cause */
+function description({ title, node, alarms }) {
+  const names = [...new Set(alarms.map((alarm) => alarm.Name))];
+  const detail = (/** @type {Alarm} */ alarm) =>
+    html`<li>${alarm.Name} ${subject(alarm)} ${visible(alarm.Message, 1000)}</li>`;
+  return html`<div class="cause">
+      ${title && html`<strong>${node === undefined ? title : nodeLink(node, title)}</strong>`} ${names.map(alarmLink)}
+      ${!title && subject(alarms[0])}
+    </div>
+    <div>${visible(alarms[0].Message, 1000)}</div>
+    ${
+      alarms.length > 1 &&
+      html`<details class="muted">
+        <summary>${counted(alarms.length - 1, 'related alarm')}</summary>
+        <ul>${alarms.slice(1).map(detail)}</ul>
+      </details>`
+    }`;
+}
+
+/** @param {Cause} cause */
+function severity({ alarms }) {
+  const isCritical = alarms.some((alarm) => alarm.Severity === 'CRITICAL');
+  return badge(isCritical ? 'Critical' : 'Warning', alarms[0].Until ? 'plain' : isCritical ? 'bad' : 'warn');
+}
+
+/** @type {import('../ui/grid.js').Column<Cause>[]} */
+const COLUMNS = [
+  { title: 'Severity', cell: severity },
+  { title: 'Alarm', kind: 'text', cell: description },
+  { title: 'Raised by', cell: ({ alarms }) => [...new Set(alarms.flatMap((alarm) => alarm.Nodes))].sort().join(', ') },
+  { title: 'Since', cell: ({ alarms }) => time(Math.min(...alarms.map((alarm) => alarm.Since))) },
 ];
 
-/** @param {string[]} names */
-export const unanswered = (names) =>
-  names.length > 0 && notice(`These nodes have not answered, so their part is missing: ${names.join(', ')}.`, 'warn');
+/** @type {import('../ui/grid.js').Column<Cause>} */
+const UNTIL = { title: 'Until', cell: ({ alarms }) => time(Math.max(...alarms.map((alarm) => alarm.Until ?? 0))) };
+
+/** @param {Alarm[]} alarms */
+export const firingAlarms = (alarms) =>
+  card('In alarm', listing({ columns: COLUMNS, rows: byCause(alarms), whenEmpty: 'No alarm is active.' }));
 
 export default function Alarms() {
   const alarms = useAnswer('ListAlarms');
-  const until = { title: 'Until', cell: (/** @type {Alarm} */ alarm) => time(alarm.Until) };
-  return html`${heading('Alarms', 'Each names the page of the manual that says what to do.')}
+  return html`${heading('Alarms', 'One row for each cause. The name of an alarm links to what to do.')}
   ${shown(alarms, (answer) => [
-    unanswered(answer.Nodes.filter((node) => node.Answer !== 'ANSWERED').map((node) => node.Name)),
-    card('Firing', listing({ columns: ALARM_COLUMNS, rows: answer.Alarms, whenEmpty: 'No alarm is firing.' })),
+    missingNodes(answer.Nodes),
+    firingAlarms(answer.Alarms),
     card(
-      'Ended',
-      listing({ columns: [...ALARM_COLUMNS, until], rows: answer.Ended, whenEmpty: 'No alarm has ended lately.' }),
+      'History',
+      listing({ columns: [...COLUMNS, UNTIL], rows: byCause(answer.Ended), whenEmpty: 'No alarm has ended recently.' }),
     ),
   ])}`;
 }

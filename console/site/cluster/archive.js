@@ -2,7 +2,7 @@ import { bytes, count, counted, duration, time, visible, words } from '../ui/for
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { ownerName, REFRESH_MILLIS, useAnswer } from './calls.js';
+import { nodeLink, ownerName, REFRESH_MILLIS, useAnswer } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
@@ -10,35 +10,38 @@ import { ownerName, REFRESH_MILLIS, useAnswer } from './calls.js';
 const TABLE_COLUMNS = [
   { title: 'Table', cell: (each) => html`<span class="value">${ownerName(each)}</span>` },
   { title: 'Account', cell: (each) => each.Account },
-  { title: 'Days kept', kind: 'number', cell: (each) => count(each.Days) },
-  { title: 'Restorable from', cell: (each) => time(each.Earliest) },
-  { title: 'To', cell: (each) => time(each.Latest) },
+  { title: 'Recovery period', kind: 'number', cell: (each) => counted(each.Days, 'day') },
+  { title: 'Earliest restore point', cell: (each) => time(each.Earliest) },
+  { title: 'Latest restore point', cell: (each) => time(each.Latest) },
   { title: 'Lag', kind: 'number', cell: (each) => duration(each.LagSeconds), rank: (each) => each.LagSeconds ?? 0 },
   { title: 'Gaps', cell: ({ Gaps = [] }) => (Gaps.length > 0 ? badge(count(Gaps.length), 'warn') : 'None') },
 ];
 
 /** @type {Column<Archive['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
-  { title: 'Node', cell: (node) => [node.Node, ' ', !node.Answers && badge('No answer', 'warn')] },
-  { title: 'Waits for upload', kind: 'number', cell: (node) => bytes(node.SpoolBytes) },
-  { title: 'Oldest', kind: 'number', cell: (node) => duration(node.SpoolAgeSeconds) },
+  { title: 'Node', cell: (node) => [nodeLink(node.Node), ' ', !node.Answers && badge('Down', 'bad')] },
+  { title: 'Pending upload', kind: 'number', cell: (node) => bytes(node.SpoolBytes) },
+  { title: 'Oldest pending change', kind: 'number', cell: (node) => duration(node.SpoolAgeSeconds) },
   { title: 'Lost', kind: 'number', cell: (node) => bytes(node.LostBytes) },
   { title: 'Last error', kind: 'text', cell: (node) => visible(node.Error ?? 'None') },
 ];
 
 /** @type {Column<Archive['Findings'][number]>[]} */
 const FINDING_COLUMNS = [
-  { title: 'Kind', cell: ({ Kind, Open }) => badge(words(Kind), Open ? 'bad' : 'plain') },
+  { title: 'Type', cell: ({ Kind, Open }) => badge(words(Kind), Open ? 'bad' : 'plain') },
   { title: 'Found', cell: (each) => time(each.Found) },
   { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
 ];
 
 /** @type {Record<string, string>} */
-const LOSS_KINDS = { BACKUP: 'Lost backup', WINDOW: 'Lost moments', SHORT_BACKUP: 'Short backup' };
+const LOSS_KINDS = { BACKUP: 'Lost backup', WINDOW: 'Gap in recovery window', SHORT_BACKUP: 'Incomplete backup' };
+
+/** @type {Record<string, string>} */
+const STATES = { UNUSED: 'Not used yet', OPENING: 'Starting', OPEN: 'Active' };
 
 /** @type {Column<Loss>[]} */
 const LOSS_COLUMNS = [
-  { title: 'Kind', cell: ({ Kind }) => badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad') },
+  { title: 'Type', cell: ({ Kind }) => badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad') },
   { title: 'Account', cell: (each) => each.Account },
   { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
 ];
@@ -47,7 +50,7 @@ const NO_ARCHIVE = "The cluster has no archive: nothing can be backed up or rest
 
 /** @param {Archive} archive */
 export function archiveWarnings({ State, LostBackups = 0, LostWindows = 0 }) {
-  const lost = `Lost: ${counted(LostBackups, 'backup')}, and moments of ${counted(LostWindows, 'table')}.`;
+  const lost = `Lost: ${counted(LostBackups, 'backup')}, and restore points of ${counted(LostWindows, 'table')}.`;
   return [
     State === 'NONE' && notice(NO_ARCHIVE, 'warn'),
     LostBackups + LostWindows > 0 && notice(`${lost} Repair the archive, or run 'stator admin accept-loss'.`, 'bad'),
@@ -56,7 +59,7 @@ export function archiveWarnings({ State, LostBackups = 0, LostWindows = 0 }) {
 
 export default function ArchivePage() {
   const archive = useAnswer('DescribeArchive', {}, 2 * REFRESH_MILLIS);
-  return html`${heading('Archive', archive.value?.Location ?? 'Holds what backups and restores need.')}
+  return html`${heading('Archive', archive.value?.Location ?? 'Stores backups and the changes for point-in-time recovery.')}
   ${shown(archive, (answer) => {
     const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);
     const rows = answer.Losses ?? [];
@@ -70,8 +73,8 @@ export default function ArchivePage() {
           losses,
           answer.Error && notice(visible(answer.Error, 1000), 'bad'),
           html`<div class="figures">
-            ${figure('State', words(answer.State), answer.Published && `Published ${time(answer.Published)}`)}
-            ${figure('Size', bytes(answer.StoredBytes), counted(answer.Layers ?? 0, 'layer'))}
+            ${figure('Status', STATES[answer.State], answer.Published && `Last updated ${time(answer.Published)}`)}
+            ${figure('Size', bytes(answer.StoredBytes), counted(answer.Layers ?? 0, 'file'))}
             ${figure('Longest lag', duration(lags.length > 0 ? Math.max(...lags) : undefined), counted(answer.Tables.length, 'table'))}
           </div>`,
           answer.Findings.length > 0 &&
@@ -85,7 +88,10 @@ export default function ArchivePage() {
               whenEmpty: 'No table has point-in-time recovery or a backup.',
             }),
           ),
-          card('Spools', listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node spools.' })),
+          card(
+            'Uploads by node',
+            listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node uploads changes.' }),
+          ),
         ];
   })}`;
 }

@@ -3,8 +3,16 @@ import { count, duration, millis, percent, time, visible, words } from '../ui/fo
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, button, card, choice, figure, heading, shown } from '../ui/parts.js';
-import { trafficFigures } from './overview.js';
-import { gaps, SPANS, together, trafficPlots, useAvailability } from './traffic.js';
+import {
+  availabilityFigure,
+  gaps,
+  requestFigures,
+  SPANS,
+  together,
+  trafficPlots,
+  useAvailability,
+  useCanaries,
+} from './traffic.js';
 
 /** @import {Column} from '../ui/grid.js' */
 /** @typedef {Availability['Subjects'][number]} Subject */
@@ -15,6 +23,14 @@ const MEASURES = [
   ['CANARY', 'Canaries'],
   ['APPLICATION', 'Applications'],
 ];
+/** @type {Record<string, string>} */
+const CAUSES = {
+  STOPPED: 'Stopped',
+  DIED: 'Crashed or killed',
+  FROZEN: 'Frozen',
+  UNHEARD: 'Unreachable',
+  NOT_READY: 'No quorum or no leader',
+};
 const SUBJECTS_MAX = 200;
 /** What the name and the account of a subject are, by measure. @type {Record<string, string[]>} */
 const SUBJECT_TITLES = {
@@ -38,16 +54,16 @@ const subjectColumns = ([name, account], choose) => [
     rank: (each) => together(each).requests,
   },
   { title: 'Failed', kind: 'number', cell: (each) => count(together(each).failed) },
-  { title: 'Reads', kind: 'number', cell: ({ Reads }) => percent(Reads.Availability) },
-  { title: 'Writes', kind: 'number', cell: ({ Writes }) => percent(Writes.Availability) },
+  { title: 'Read availability', kind: 'number', cell: ({ Reads }) => percent(Reads.Availability) },
+  { title: 'Write availability', kind: 'number', cell: ({ Writes }) => percent(Writes.Availability) },
   {
-    title: 'Reads, p99',
+    title: 'Read latency, p99',
     kind: 'number',
     cell: ({ Reads }) => millis(Reads.P99Millis),
     rank: ({ Reads }) => Reads.P99Millis ?? 0,
   },
   {
-    title: 'Writes, p99',
+    title: 'Write latency, p99',
     kind: 'number',
     cell: ({ Writes }) => millis(Writes.P99Millis),
     rank: ({ Writes }) => Writes.P99Millis ?? 0,
@@ -56,28 +72,28 @@ const subjectColumns = ([name, account], choose) => [
 
 /** @type {Column<Silence & {of: View}>[]} */
 const SILENCE_COLUMNS = [
-  { title: 'Of', cell: (silence) => silence.of },
-  { title: 'From', cell: ({ From }) => time(From) },
-  { title: 'Lasted', kind: 'number', cell: ({ From, To }) => duration(To - From) },
-  { title: 'Cause', cell: ({ Cause }) => Cause && words(Cause) },
+  { title: 'Node', cell: (silence) => silence.of },
+  { title: 'Start', cell: ({ From }) => time(From) },
+  { title: 'Duration', kind: 'number', cell: ({ From, To }) => duration(To - From) },
+  { title: 'Cause', cell: ({ Cause }) => Cause && (CAUSES[Cause] ?? words(Cause)) },
 ];
 
 /**
- * Returns the silences of the service and of single nodes, the newest first.
+ * Returns the outages of the service and of single nodes, the newest first.
  * @param {Availability} answer
  */
 const silences = ({ Silences, Nodes }) =>
   [
-    ...Silences.map((each) => ({ ...each, of: badge('All routers', 'bad') })),
+    ...Silences.map((each) => ({ ...each, of: badge('All', 'bad') })),
     ...Nodes.flatMap((node) => node.Silences.map((each) => ({ ...each, of: node.Name }))),
   ].sort((a, b) => b.From - a.From);
 
 /** @type {Column<Availability['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
-  { title: 'Node', cell: (node) => (node.Answer === 'ANSWERED' ? node.Name : `${node.Name} (${words(node.Answer)})`) },
+  { title: 'Node', cell: (node) => [node.Name, ' ', node.Answer === 'NO_ANSWER' && badge('Down', 'bad')] },
   { title: 'Reads', kind: 'number', cell: ({ Reads }) => percent(Reads?.Availability) },
   { title: 'Writes', kind: 'number', cell: ({ Writes }) => percent(Writes?.Availability) },
-  { title: 'Silent', kind: 'number', cell: (node) => duration(node.SilentSeconds) },
+  { title: 'Downtime', kind: 'number', cell: (node) => duration(node.SilentSeconds) },
 ];
 
 export default function AvailabilityPage() {
@@ -86,12 +102,13 @@ export default function AvailabilityPage() {
   const [subject, setSubject] = useState(/** @type {Subject | undefined} */ (undefined));
   const request = { Measure, Account: subject?.Account, Name: subject?.Name, Subjects: SUBJECTS_MAX };
   const traffic = useAvailability(seconds, request);
+  const canaries = useCanaries();
   const filter = { label: 'Find by name', text: (/** @type {Subject} */ each) => `${each.Account} ${each.Name}` };
   return html`${heading(
     'Availability',
     subject
       ? `${visible(subject.Name)}, ${SUBJECT_TITLES[Measure][1].toLowerCase()} ${visible(subject.Account)}`
-      : 'The part of the requests that succeed, or of the time without an outage if that is lower.',
+      : 'The share of requests that succeed, or of the time without an outage if that is lower.',
     [
       subject && button('Show all', () => setSubject(undefined)),
       choice('Measured by', Measure, (chosen) => (setMeasure(chosen), setSubject(undefined)), MEASURES),
@@ -101,8 +118,8 @@ export default function AvailabilityPage() {
   ${shown(traffic, (answer) => [
     gaps(answer),
     html`<div class="figures">
-      ${trafficFigures(answer)}
-      ${figure('Outage', duration(answer.SilentSeconds), 'No router ready, or no leader', answer.SilentSeconds > 0 ? 'warn' : 'plain')}
+      ${availabilityFigure(answer, canaries)}${requestFigures(answer)}
+      ${figure('Outage', duration(answer.SilentSeconds), 'Time without service', answer.SilentSeconds > 0 ? 'warn' : 'plain')}
     </div>`,
     trafficPlots(answer),
     card(
@@ -111,12 +128,12 @@ export default function AvailabilityPage() {
         columns: subjectColumns(SUBJECT_TITLES[Measure], setSubject),
         rows: answer.Subjects,
         filter,
-        whenEmpty: 'Nothing was measured in this time.',
+        whenEmpty: 'Nothing was measured in this time span.',
       }),
     ),
     html`<div class="columns">
       ${card('By node', listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node has answered.' }))}
-      ${card('Times without an answer', listing({ columns: SILENCE_COLUMNS, rows: silences(answer), whenEmpty: 'None.' }))}
+      ${card('Outages', listing({ columns: SILENCE_COLUMNS, rows: silences(answer), whenEmpty: 'None.' }))}
     </div>`,
   ])}`;
 }

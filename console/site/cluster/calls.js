@@ -1,5 +1,7 @@
 import { callAsOperator, isError } from '../api/client.js';
 import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { notice } from '../ui/parts.js';
 
 export const REFRESH_MILLIS = 5_000;
 /** For what asks every node about every partition. */
@@ -15,7 +17,7 @@ export const useAnswer = (operation, request = {}, everyMillis = REFRESH_MILLIS)
   useLoad((signal) => callAsOperator(operation, request, signal), [operation, request], everyMillis);
 
 /**
- * Loads all pages of a listing of groups, and shows the first ones meanwhile.
+ * Loads all pages of a listing of partitions, and shows the first ones meanwhile.
  * @template {'ListGroups' | 'ListPartitions' | 'ListScrubs'} K
  * @param {K} operation
  * @returns {import('../ui/hooks.js').Loaded<OperatorCallAnswers[K][]>}
@@ -34,7 +36,7 @@ export function usePages(operation) {
   return useLoad(load, [operation], SLOW_REFRESH_MILLIS);
 }
 
-/** Without a quorum, lists the nodes as the asked one hears them. */
+/** Without a quorum, lists the nodes as the asked one sees them. */
 export const useNodes = () => useLoad(listNodes, [], REFRESH_MILLIS);
 
 /** @param {AbortSignal} signal @param {(heard: OperatorCallAnswers['ListNodes']) => void} partial */
@@ -62,3 +64,19 @@ async function listNodes(signal, partial) {
 
 /** @param {{Table: string, Index?: string}} owner the table of the cluster's own metadata has no name */
 export const ownerName = ({ Table, Index }) => (Index ? `${Table} / ${Index}` : Table || '(metadata)');
+
+/** @param {string} name @param {View} [label] */
+export const nodeLink = (name, label = name) => html`<a href="#/nodes/${name}">${label}</a>`;
+
+/**
+ * Names the nodes whose part an answer lacks.
+ * @param {AskedNode[]} nodes
+ */
+export function missingNodes(nodes) {
+  /** @type {(answer: string, why: string) => View} */
+  const named = (answer, why) => {
+    const links = nodes.filter((node) => node.Answer === answer).map((node, i) => [i > 0 && ', ', nodeLink(node.Name)]);
+    return links.length > 0 && notice(html`This page lacks the data of nodes that are ${why}: ${links}.`, 'warn');
+  };
+  return [named('NO_ANSWER', 'down or unreachable'), named('OLDER', 'too old to report it')];
+}

@@ -12,6 +12,9 @@ import { ownerName } from './calls.js';
 const STEPS_MIN = 18;
 const ROW_PIXELS = 15;
 const LABEL_LENGTH_MAX = 22;
+/** The hottest colour stands for what DynamoDB lets one partition serve in a second. */
+const READS_MAX = 3_000;
+const WRITES_MAX = 1_000;
 
 /** @param {Partition} partition */
 function label(partition) {
@@ -29,16 +32,16 @@ function palette() {
   };
 }
 
-/** @param {uPlot} shown @param {Heat} map @param {number[][]} cells @param {number} peak */
-function paint(shown, { From, StepSeconds }, cells, peak) {
+/** @param {uPlot} shown @param {Heat} map @param {number[][]} cells each as a part of the hottest rate */
+function paint(shown, { From, StepSeconds }, cells) {
   const fill = palette();
   const idle = colour('raised');
   const x = (/** @type {number} */ step) => Math.round(shown.valToPos(From + step * StepSeconds, 'x', true));
   const y = (/** @type {number} */ row) => Math.round(shown.valToPos(row, 'y', true));
   shown.ctx.save();
-  cells.forEach((rates, row) =>
-    rates.forEach((rate, step) => {
-      shown.ctx.fillStyle = rate === 0 ? idle : fill(Math.sqrt(rate / peak));
+  cells.forEach((parts, row) =>
+    parts.forEach((part, step) => {
+      shown.ctx.fillStyle = part === 0 ? idle : fill(Math.sqrt(part));
       shown.ctx.fillRect(x(step), y(row), x(step + 1) - x(step), y(row + 1) - y(row) - 1);
     }),
   );
@@ -49,11 +52,13 @@ function paint(shown, { From, StepSeconds }, cells, peak) {
 export function HeatPlot({ map, access }) {
   const [pointed, setPointed] = useState('');
   const cells = map.Rows.map((row) =>
-    access === 'Both' ? row.Reads.map((reads, i) => reads + row.Writes[i]) : row[access],
+    row.Reads.map(
+      (reads, i) =>
+        (access === 'Writes' ? 0 : reads / READS_MAX) + (access === 'Reads' ? 0 : row.Writes[i] / WRITES_MAX),
+    ),
   );
-  const peak = Math.max(1, ...cells.flat());
-  const latest = useRef({ map, cells, peak });
-  latest.current = { map, cells, peak };
+  const latest = useRef({ map, cells });
+  latest.current = { map, cells };
   const end = map.From + cells[0].length * map.StepSeconds;
   /** @type {uPlot.AlignedData} */
   const data = useMemo(
@@ -70,11 +75,12 @@ export function HeatPlot({ map, access }) {
     setPointed(
       row?.Reads[step] === undefined
         ? ''
-        : `${ownerName(row.Partition)}, group ${row.Partition.Group}, ${time(From + step * StepSeconds)}: ${count(row.Reads[step])} reads and ${count(row.Writes[step])} writes a second`,
+        : `${ownerName(row.Partition)}, partition ${row.Partition.Group}, ${time(From + step * StepSeconds)}: ${count(row.Reads[step])} reads and ${count(row.Writes[step])} writes per second`,
     );
   };
   return html`${plot({
     label: 'Requests of partitions over time',
+    key: map.Rows.map((row) => row.Partition.Group).join(),
     height: cells.length * (cells.length > 16 ? ROW_PIXELS : 1.6 * ROW_PIXELS) + 40,
     data,
     options: () => ({
@@ -94,13 +100,13 @@ export function HeatPlot({ map, access }) {
       ],
       series: [{}, { paths: () => null, points: { show: false } }],
       hooks: {
-        draw: [(shown) => paint(shown, latest.current.map, latest.current.cells, latest.current.peak)],
+        draw: [(shown) => paint(shown, latest.current.map, latest.current.cells)],
         setCursor: [point],
       },
     }),
   })}
     <footer class="pager muted">
       <span>${pointed || `A cell shows the highest rate within ${duration(map.StepSeconds)}.`}</span>
-      <span class="row">1<span class="heat-scale"></span>${count(peak)} a second</span>
+      <span class="row">0<span class="heat-scale"></span>${count(READS_MAX)} reads or ${count(WRITES_MAX)} writes per second</span>
     </footer>`;
 }

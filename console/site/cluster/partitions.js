@@ -4,7 +4,7 @@ import { bytes, count, counted, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, choice, empty, heading, shown } from '../ui/parts.js';
-import { ownerName, REFRESH_MILLIS, useAnswer, usePages } from './calls.js';
+import { nodeLink, ownerName, REFRESH_MILLIS, useAnswer, usePages } from './calls.js';
 import { HeatPlot } from './heat-map.js';
 
 /** @import {Access} from './heat-map.js' */
@@ -22,17 +22,16 @@ const ACCESSES = [
   ['Writes', 'Writes'],
 ];
 
+/** @type {Record<string, string>} */
+const HEATS = { SPLIT_FOR_HEAT: 'Hot', SEQUENTIAL: 'Hot, sequential keys', SPLIT_FOR_SIZE: 'Large' };
+
 /** @type {import('../ui/grid.js').Column<Partition>[]} */
 const COLUMNS = [
   {
     title: 'Table',
     cell: (each) => html`<a class="value" href="#/partitions/${each.Table}/${each.Account}">${ownerName(each)}</a>`,
   },
-  { title: 'Account', cell: (each) => each.Account },
-  { title: 'Group', kind: 'number', cell: (each) => each.Group },
-  { title: 'Leader', cell: (each) => each.Leader || badge('None', 'bad') },
-  { title: 'Items', kind: 'number', cell: (each) => count(each.Items), rank: (each) => each.Items },
-  { title: 'Size', kind: 'number', cell: (each) => bytes(each.SizeBytes), rank: (each) => each.SizeBytes },
+  { title: 'Partition', kind: 'number', cell: (each) => each.Group },
   { title: 'Reads/s', kind: 'number', cell: (each) => count(each.ReadsPerSecond), rank: (each) => each.ReadsPerSecond },
   {
     title: 'Writes/s',
@@ -41,9 +40,16 @@ const COLUMNS = [
     rank: (each) => each.WritesPerSecond,
   },
   {
-    title: 'Heat',
-    cell: ({ Heat, Split }) => [Heat === 'CALM' ? 'Calm' : badge(words(Heat), 'warn'), Split && ` Split ${Split}`],
+    title: 'Status',
+    cell: ({ Heat, Split }) => [
+      Heat === 'CALM' ? 'Normal' : badge(HEATS[Heat] ?? words(Heat), 'warn'),
+      Split && ` Split ${Split}`,
+    ],
   },
+  { title: 'Leader', cell: (each) => (each.Leader ? nodeLink(each.Leader) : badge('None', 'bad')) },
+  { title: 'Items', kind: 'number', cell: (each) => count(each.Items), rank: (each) => each.Items },
+  { title: 'Size', kind: 'number', cell: (each) => bytes(each.SizeBytes), rank: (each) => each.SizeBytes },
+  { title: 'Account', cell: (each) => each.Account },
 ];
 
 const FILTER = {
@@ -51,9 +57,25 @@ const FILTER = {
   text: (/** @type {Partition} */ each) => `${ownerName(each)} ${each.Account} ${each.Leader}`,
 };
 
-/** @param {Partition[]} rows */
-const list = (rows, whenEmpty = 'There are no partitions.') =>
-  listing({ columns: COLUMNS, rows, filter: FILTER, whenEmpty });
+/** @param {Partition} partition */
+const requests = (partition) => partition.ReadsPerSecond + partition.WritesPerSecond;
+
+/** @param {Partition[]} partitions */
+function list(partitions, whenEmpty = 'There are no partitions.') {
+  const rows = partitions.toSorted((a, b) => requests(b) - requests(a) || b.SizeBytes - a.SizeBytes);
+  return listing({ columns: COLUMNS, rows, filter: FILTER, whenEmpty });
+}
+
+/** @param {Heat} map @param {Access} access */
+function heatMap(map, access) {
+  const rates = (/** @type {HeatRow} */ row) => (access === 'Both' ? [...row.Reads, ...row.Writes] : row[access]);
+  const Rows = map.Rows.filter((row) => rates(row).some((rate) => rate > 0));
+  return Rows.length === 0
+    ? empty(
+        `No partition has reached one ${{ Both: 'request', Reads: 'read', Writes: 'write' }[access]} per second in this time span.`,
+      )
+    : h(HeatPlot, { map: { ...map, Rows }, access });
+}
 
 /** @param {{Table?: string, Account?: string}} props */
 function Listed({ Table, Account }) {
@@ -62,7 +84,7 @@ function Listed({ Table, Account }) {
   const isAsked = (/** @type {Partition} */ each) =>
     (!Table || each.Table === Table) && (!Account || each.Account === Account);
   return card(
-    isPartial ? 'Now, as far as listed' : 'Now',
+    isPartial ? 'Busiest first (still loading)' : 'Busiest first',
     shown(pages, (all) =>
       list(all.flatMap((page) => page.Partitions).filter(isAsked), isPartial ? 'None so far…' : undefined),
     ),
@@ -80,10 +102,10 @@ export default function Partitions({ path: [Table, Account] }) {
   return html`
     ${heading(Table ? html`<a href="#/partitions">Partitions</a> <span class="muted">/</span> ${Table}` : 'Partitions', heat.value ? counted(total, 'partition') : '…')}
     ${card(
-      Rows.length < total ? `Heat of the ${Rows.length} busiest` : 'Heat',
-      shown(heat, (map) => (map.Rows.length === 0 ? empty('There are no partitions.') : h(HeatPlot, { map, access }))),
+      'Heat map of the busiest partitions',
+      shown(heat, (map) => heatMap(map, access)),
       [choice('Requests', access, setAccess, ACCESSES), choice('Time span', Seconds, setSeconds, SPANS)],
     )}
-    ${needsListing ? h(Listed, { Table, Account }) : total > 0 && card('Now', list(Rows.map((row) => row.Partition)))}
+    ${needsListing ? h(Listed, { Table, Account }) : total > 0 && card('Busiest first', list(Rows.map((row) => row.Partition)))}
   `;
 }

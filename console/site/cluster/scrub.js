@@ -1,8 +1,8 @@
-import { count, duration, time, words } from '../ui/format.js';
+import { count, counted, duration, time, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { ownerName, usePages } from './calls.js';
+import { nodeLink, ownerName, usePages } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
@@ -12,7 +12,7 @@ const openFindings = (group) => (group.Findings ?? []).filter((finding) => findi
 /** @param {ScrubbedGroup} group */
 function state(group) {
   if (!group.Answers || group.Overdue) {
-    return badge(group.Answers ? 'Overdue' : 'No answer', 'warn');
+    return badge(group.Answers ? 'Overdue' : 'Unreachable', 'warn');
   }
   return group.Verified && !group.RunningPass
     ? badge('Verified', 'good')
@@ -22,24 +22,24 @@ function state(group) {
 /** @type {Column<ScrubbedGroup>[]} */
 const COLUMNS = [
   { title: 'Table', cell: (group) => html`<span class="value">${ownerName(group)}</span>` },
-  { title: 'Group', kind: 'number', cell: (group) => group.Group },
-  { title: 'State', cell: state },
-  { title: 'Verified', cell: (group) => time(group.Verified), rank: (group) => group.AgeSeconds ?? 0 },
-  { title: 'Copies compared', cell: (group) => group.LastPass?.Copies.join(', ') ?? '–' },
+  { title: 'Partition', kind: 'number', cell: (group) => group.Group },
+  { title: 'Status', cell: state },
+  { title: 'Last verified', cell: (group) => time(group.Verified), rank: (group) => group.AgeSeconds ?? 0 },
+  { title: 'Replicas compared', cell: (group) => group.LastPass?.Copies.join(', ') ?? '–' },
   {
     title: 'Findings',
     cell: (group) =>
       group.Findings?.map(
         ({ Kind, Open, Node, Rows }) =>
-          html`<div>${badge(words(Kind), Open ? 'bad' : 'plain')} ${Node} ${Rows > 0 && `(${count(Rows)} rows)`}</div>`,
+          html`<div>${badge(words(Kind), Open ? 'bad' : 'plain')} ${Node} ${Rows > 0 && `(${counted(Rows, 'row')})`}</div>`,
       ),
   },
 ];
 
 /** @type {Column<OperatorCallAnswers['ListScrubs']['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
-  { title: 'Node', cell: (node) => node.Node },
-  { title: 'Checked', cell: (node) => (node.Answers ? time(node.Checked) : badge('No answer', 'warn')) },
+  { title: 'Node', cell: (node) => nodeLink(node.Node) },
+  { title: 'Last checked', cell: (node) => (node.Answers ? time(node.Checked) : badge('Down', 'bad')) },
   {
     title: 'Damaged files',
     kind: 'text',
@@ -49,7 +49,7 @@ const NODE_COLUMNS = [
 
 export default function Scrub() {
   const pages = usePages('ListScrubs');
-  return html`${heading('Scrub', html`Compares all copies of the data. <code>stator admin scrub --now</code> runs a pass.`)}
+  return html`${heading('Scrub', html`Compares the replicas of each partition. <code>stator admin scrub --now</code> starts a scrub.`)}
   ${shown(pages, (all) => {
     const groups = all.flatMap((page) => page.Groups);
     const rows = groups.toSorted(
@@ -62,7 +62,7 @@ export default function Scrub() {
     return [
       !all[0].On && notice('The scrub is off.', 'warn'),
       html`<div class="figures">
-        ${figure('Verified', count(verified.length), `of ${count(groups.length)} partitions${all.at(-1)?.LastGroup ? ' so far' : ''}`)}
+        ${figure('Verified', count(verified.length), `of ${counted(groups.length, 'partition')}${all.at(-1)?.LastGroup ? ' so far' : ''}`)}
         ${figure('Oldest verification', duration(verified.length > 0 ? oldest : undefined))}
         ${figure('Overdue', count(overdue), 'partitions', overdue > 0 ? 'warn' : 'plain')}
         ${figure('Open findings', count(open), '', open > 0 ? 'bad' : 'plain')}
@@ -76,7 +76,7 @@ export default function Scrub() {
           whenEmpty: 'None.',
         }),
       ),
-      card('Files', listing({ columns: NODE_COLUMNS, rows: all[0].Nodes, whenEmpty: 'None.' })),
+      card('Data files', listing({ columns: NODE_COLUMNS, rows: all[0].Nodes, whenEmpty: 'None.' })),
     ];
   })}`;
 }

@@ -1,16 +1,17 @@
-// The plots of what DescribeAvailability tells.
+// The figures and plots of what DescribeAvailability reports.
 import { callAsOperator, serverMillis } from '../api/client.js';
-import { millis, percent, rate, time } from '../ui/format.js';
+import { count, duration, millis, percent, rate, time } from '../ui/format.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { card, notice } from '../ui/parts.js';
-import { linePlot } from '../ui/plot.js';
-import { unanswered } from './alarms.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { figure, notice } from '../ui/parts.js';
+import { plotCard, POINTS_MIN } from '../ui/plot.js';
+import { missingNodes, REFRESH_MILLIS, useAnswer } from './calls.js';
 
-/** A young history gets this much of the time axis. */
-const POINTS_MIN = 12;
-const YOUNG_SECONDS = 10;
+/** A step that is younger would show as a drop. */
+export const YOUNG_SECONDS = 10;
+/** The canaries' latest probes of each node. */
+const CANARY_REQUEST = { Measure: 'CANARY', From: -20, StepSeconds: 10, Subjects: 200 };
+const NAMED_NODES_MAX = 3;
 
 /** @type {[number, string][]} */
 export const SPANS = [
@@ -39,10 +40,10 @@ export function useAvailability(seconds, more) {
 export function gaps({ Nodes, IncompleteBefore }) {
   const damaged = Nodes.filter((node) => node.Damaged).map((node) => node.Name);
   return [
-    unanswered(Nodes.filter((node) => node.Answer !== 'ANSWERED').map((node) => node.Name)),
+    missingNodes(Nodes),
     damaged.length > 0 && notice(`Damaged records of these nodes are left out: ${damaged.join(', ')}.`, 'warn'),
     IncompleteBefore !== undefined &&
-      notice(`The figures are incomplete before ${time(IncompleteBefore)}. Choose a shorter time.`, 'warn'),
+      notice(`The figures are incomplete before ${time(IncompleteBefore)}. Choose a shorter time span.`, 'warn'),
   ];
 }
 
@@ -67,7 +68,7 @@ function drawnPoints({ Points, StepSeconds, MeasuredSeconds }, now) {
 }
 
 /** @param {Availability} answer */
-export function trafficPlots(answer) {
+export function trafficCards(answer) {
   const { StepSeconds, Objective } = answer;
   const now = serverMillis() / 1000;
   const points = drawnPoints(answer, now);
@@ -90,9 +91,9 @@ export function trafficPlots(answer) {
     ...both((tally) => tally.P50Millis, { isDashed: true }, ' p50'),
   ];
   const objective = { label: 'Objective', hue: 'muted', values: times.map(() => Objective), isDashed: true };
-  // A silence has no requests that could fail, so it has a line of its own.
+  // An outage has no requests that could fail, so it has a line of its own.
   const answered = {
-    label: 'Time with answers',
+    label: 'Uptime',
     hue: 'bad',
     values: points.map((point, i) =>
       [i - 1, i, i + 1].some((near) => points[near]?.SilentSeconds > 0)
@@ -104,21 +105,63 @@ export function trafficPlots(answer) {
   const nearOne = (_plot, min) => [Math.max(0, 1 - (1 - min) * 2), 1 + (1 - min) / 5];
   const troubles = [
     {
-      label: 'Failed',
+      label: 'System errors',
       hue: 'bad',
       values: points.map((point) => perSecond(together(point).failed, point.Time)),
       isFilled: true,
     },
     {
-      label: 'Throttled',
+      label: 'Throttled requests',
       hue: 'warn',
       values: points.map(({ Reads, Writes, Time }) => perSecond(Reads.Throttled + Writes.Throttled, Time)),
     },
   ];
-  return html`<div class="columns two">
-    ${card('Requests a second', linePlot('Requests a second', times, requests, rate))}
-    ${card('Latency', linePlot('Latency', times, latencies, millis))}
-    ${card('Availability', linePlot('Availability', times, [...both((tally) => tally.Availability), answered, objective], percent, nearOne))}
-    ${card('Failed and throttled, a second', linePlot('Failed and throttled requests', times, troubles, rate))}
-  </div>`;
+  const parts = [...both((tally) => tally.Availability), answered, objective];
+  return {
+    requests: plotCard('Requests per second', times, requests, rate),
+    latency: plotCard('Latency', times, latencies, millis),
+    availability: plotCard('Availability', times, parts, percent, nearOne),
+    errors: plotCard('Errors and throttled requests per second', times, troubles, rate),
+  };
+}
+
+/** @param {Availability} answer */
+export const trafficPlots = (answer) => html`<div class="columns two">${Object.values(trafficCards(answer))}</div>`;
+
+export const useCanaries = () => useAnswer('DescribeAvailability', CANARY_REQUEST).value;
+
+/**
+ * Shows the lower of two parts: of the requests that succeeded, and of the time without an outage.
+ * @param {Availability} answer @param {Availability | undefined} canaries
+ */
+export function availabilityFigure(answer, canaries) {
+  const { SilentSeconds, MeasuredSeconds, Objective } = answer;
+  const ofRequests = together(answer).availability;
+  const part =
+    SilentSeconds > 0 ? Math.min(ofRequests ?? 1, Math.max(0, 1 - SilentSeconds / MeasuredSeconds)) : ofRequests;
+  const failing = [...new Set(canaries?.Subjects.filter((each) => together(each).failed > 0).map((each) => each.Name))];
+  const mostFail = canaries !== undefined && (together(canaries).availability ?? 1) < 0.5;
+  const isMissed = (part ?? 1) < Objective;
+  const where = failing.length > NAMED_NODES_MAX ? `${failing.length} nodes` : failing.sort().join(', ');
+  const notes = [
+    `Objective ${percent(Objective)}`,
+    SilentSeconds > 0 && `outage ${duration(SilentSeconds)}`,
+    failing.length > 0 && `canaries fail at ${where}`,
+  ];
+  return figure(
+    'Availability',
+    mostFail && !isMissed ? 'Failing' : percent(part),
+    notes.filter(Boolean).join('; '),
+    mostFail || isMissed ? 'bad' : failing.length > 0 ? 'warn' : 'plain',
+  );
+}
+
+/** @param {Availability} answer */
+export function requestFigures(answer) {
+  const { requests, failed } = together(answer);
+  return [
+    figure('Requests', count(requests), `${count(failed)} failed`),
+    figure('Read latency, p99', millis(answer.Reads.P99Millis), `p50 ${millis(answer.Reads.P50Millis)}`),
+    figure('Write latency, p99', millis(answer.Writes.P99Millis), `p50 ${millis(answer.Writes.P50Millis)}`),
+  ];
 }

@@ -15,6 +15,7 @@ import { keySummary } from './keys.js';
 const TABS = [
   { name: 'items', title: 'Items', load: () => import('./items.js') },
   { name: 'indexes', title: 'Indexes', load: () => import('./indexes.js') },
+  { name: 'monitor', title: 'Monitor', load: () => import('../cluster/table-metrics.js') },
   { name: 'stream', title: 'Stream', load: () => import('./stream.js') },
   { name: 'files', title: 'Import and export', load: () => import('./transfer.js') },
   { name: 'backups', title: 'Backups', load: () => import('./recovery.js') },

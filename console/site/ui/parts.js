@@ -13,7 +13,7 @@ export const heading = (title, subtitle, actions) =>
     <div class="row">${actions}</div>
   </header>`;
 
-/** @param {string} title @param {View} content @param {View} [actions] */
+/** @param {View} title @param {View} content @param {View} [actions] */
 export const card = (title, content, actions) =>
   html`<section class="card">
     <header><h2>${title}</h2><div class="row">${actions}</div></header>
@@ -24,7 +24,15 @@ export const card = (title, content, actions) =>
 export const badge = (text, tone) => html`<span class="badge ${tone}">${text}</span>`;
 
 /** @type {Record<string, Tone>} */
-const TONES = { ACTIVE: 'good', AVAILABLE: 'good', DONE: 'good', ENABLED: 'good', DISABLED: 'plain', FAILED: 'bad' };
+const TONES = {
+  ACTIVE: 'good',
+  AVAILABLE: 'good',
+  DONE: 'good',
+  ENABLED: 'good',
+  DISABLED: 'plain',
+  CANCELLED: 'plain',
+  FAILED: 'bad',
+};
 
 /** @param {string} state a constant of the API */
 export const status = (state) => badge(words(state), TONES[state] ?? 'warn');
@@ -36,6 +44,14 @@ export const figure = (label, value, note, tone = 'plain') =>
 /** @param {[string, View][]} pairs */
 export const facts = (pairs) =>
   html`<dl class="facts">${pairs.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+
+/**
+ * The manual opens in another tab, so that the page keeps what was typed.
+ * @param {string} page its path below docs, without `.md`
+ * @param {View} [label]
+ */
+export const manualLink = (page, label = 'Manual') =>
+  html`<a class="manual" href="/console/manual/${page}" target="_blank">${label}</a>`;
 
 /** @param {View} text */
 export const empty = (text) => html`<p class="empty">${text}</p>`;

@@ -1,16 +1,17 @@
 // Plots over time, by uPlot.
 import { h } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { time } from './format.js';
+import { bytes, count, time } from './format.js';
 import { useLoad } from './hooks.js';
 import { html, loadLibrary } from './html.js';
-import { failure } from './parts.js';
+import { card, failure } from './parts.js';
 import { colour, useTheme } from './theme.js';
 
 /** @import uPlot from 'uplot' */
 /**
  * @typedef {object} PlotProps
  * @property {string} label
+ * @property {string} [key] the plot is built again when it changes
  * @property {number} height
  * @property {uPlot.AlignedData} data
  * @property {() => Omit<uPlot.Options, 'width' | 'height'>} options read again when label, height or theme change
@@ -18,6 +19,15 @@ import { colour, useTheme } from './theme.js';
 
 /** The right side has room for half of the last time label. @type {uPlot.Padding} */
 export const PADDING = [12, 28, 0, 0];
+
+/** A young history gets this much of the time axis. */
+export const POINTS_MIN = 12;
+
+/** The distances between ticks that a format shows as round numbers. @type {Map<unknown, number[]>} */
+const TICK_STEPS = new Map([
+  [bytes, Array.from({ length: 56 }, (_, power) => 2 ** power)],
+  [count, Array.from({ length: 45 }, (_, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3))],
+]);
 
 const loadUPlot = () => Promise.all([loadLibrary('uplot/uPlot.min.css'), loadLibrary('uplot/uPlot.iife.min.js')]);
 
@@ -69,22 +79,26 @@ export const timeAxis = () => ({
 /** @typedef {{label: string, hue: string, values: (number | undefined)[], isDashed?: boolean, isFilled?: boolean}} Line */
 
 /**
+ * Its legend shows the values under the pointer, or else the latest ones.
  * @param {string} label
  * @param {number[]} times
  * @param {Line[]} lines an undefined value leaves a gap
  * @param {(value: number) => string} format
  * @param {uPlot.Range.Function} [range]
  */
-export const linePlot = (label, times, lines, format, range = (_plot, _min, max) => [0, max * 1.1 || 1]) =>
-  plot({
+export function plotCard(label, times, lines, format, range = (_plot, _min, max) => [0, max * 1.1 || 1]) {
+  const incrs = TICK_STEPS.get(format);
+  const drawn = plot({
     label,
+    key: lines.map((line) => line.label).join(),
     height: 170,
     data: [times, ...lines.map(({ values }) => values.map((value) => value ?? null))],
     options: () => ({
       padding: PADDING,
       cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
+      legend: { markers: { dash: (_plot, series) => (lines[series - 1]?.isDashed ? 'dashed' : 'solid') } },
       scales: { y: { range } },
-      axes: [timeAxis(), { ...axis(), size: 66, values: (_plot, ticks) => ticks.map(format) }],
+      axes: [timeAxis(), { ...axis(), size: 72, ...(incrs && { incrs }), values: (_plot, ticks) => ticks.map(format) }],
       series: [
         { label: ' ', class: 'time', value: (_plot, value) => (value === null ? '' : time(value)) },
         ...lines.map((line) => ({
@@ -94,12 +108,24 @@ export const linePlot = (label, times, lines, format, range = (_plot, _min, max)
           width: line.isDashed ? 1 : 1.75,
           dash: line.isDashed ? [4, 4] : undefined,
           points: { show: false, size: 4, filter: lonePoints },
-          value: (/** @type {uPlot} */ _plot, /** @type {number | null} */ value) =>
-            value === null ? '' : format(value),
+          value: legendValue(format),
         })),
       ],
     }),
   });
+  return card(label, drawn);
+}
+
+/**
+ * The last step may have no value yet, so the one before it also counts as the latest.
+ * @param {(value: number) => string} format
+ * @returns {uPlot.Series.Value}
+ */
+const legendValue = (format) => (shown, pointed, series, index) => {
+  const values = shown.data[series];
+  const value = index === null ? (values[values.length - 1] ?? values[values.length - 2]) : pointed;
+  return typeof value === 'number' ? format(value) : '';
+};
 
 /**
  * A value between two gaps has no line, so it gets a dot.

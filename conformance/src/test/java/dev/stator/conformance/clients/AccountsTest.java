@@ -234,6 +234,11 @@ class AccountsTest {
                     ConfigureThrottling | {}                       | "Mode":"off"
                     DescribeAvailability | {}                      | "Points":[
                     ListAlarms     | {}                            | "Alarms":[
+                    DescribeNodeMetrics | {"NodeName":"b"}         | "UptimeSeconds":
+                    DescribeNodeMetrics | {"NodeName":"x"}         | No node is called 'x'
+                    DescribeNodeMetrics | {"NodeName":""}          | NodeName must not be empty
+                    DescribeTableMetrics | {"Account":"1","Table":"abc"} | "Series":[]
+                    DescribeTableMetrics | {"Account":"1","Table":"abc","Seconds":86401} | Seconds must be from 1 to 86400
                     DescribeCapacity | {}                          | "Resources":[
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'

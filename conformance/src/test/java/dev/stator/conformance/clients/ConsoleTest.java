@@ -2,8 +2,11 @@ package dev.stator.conformance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.conformance.crash.ServerProgram;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.CredentialsFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,5 +62,28 @@ class ConsoleTest {
                     Installed.works(directory, "aws", "--version"), "the AWS CLI is not installed");
             runs("env", endpoint, browser, python, "node", "--test", "test/items.test.js");
         }
+    }
+
+    /** The test starts and kills the nodes itself. The first one listens at the endpoint. */
+    @Test
+    void thePagesOfAClusterOfProcessesWorkInChromium(@TempDir Path directory) throws Exception {
+        String chromium = Installed.chromium();
+        // At 127.0.0.1 a connection of anybody could take the port of a node that is down.
+        String host = "127.2." + ProcessHandle.current().pid() % 256 + ".1";
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+            port = free.getLocalPort();
+        }
+        List<String> program =
+                ServerProgram.current(List.of("-Xmx512m", "-Dstator.canaryPresenceMillis=300"));
+        runs(
+                "env",
+                "STATOR_ENDPOINT=http://" + host + ":" + port,
+                "STATOR_PROGRAM=" + String.join("\n", program),
+                "STATOR_DIRECTORY=" + directory,
+                "CHROMIUM=" + chromium,
+                "node",
+                "--test",
+                "test/processes/cluster.test.js");
     }
 }

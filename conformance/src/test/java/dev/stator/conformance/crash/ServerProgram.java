@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The command of a server that lives for seconds, beside others; its subcommand follows. */
-final class ServerProgram {
+public final class ServerProgram {
     private static final List<String> JAVA =
             List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -42,7 +42,7 @@ final class ServerProgram {
     private ServerProgram() {}
 
     /** The program of this build. */
-    static List<String> current(List<String> javaOptions) {
+    public static List<String> current(List<String> javaOptions) {
         if (JAR.isEmpty()) {
             return command(javaOptions, CLASS_PATH);
         }

@@ -1,7 +1,10 @@
 package dev.stator.core.metering;
 
+import dev.stator.core.metering.MetricHistory.Resolution;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.MetricSeries;
+import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,9 +13,9 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * Adds up the readings of all routers of a process: since its start for the metrics, and in windows
- * of the last minute for operators. Windows follow the wall clock, so that those of all processes
- * cover the same time.
+ * Adds up the readings of all routers of a process: since its start for the metrics, in windows of
+ * the last minute for operators, and over the last day for plots. Windows follow the wall clock, so
+ * that those of all processes cover the same time.
  */
 public final class MeterBook {
     public static final int WINDOW_SECONDS = 10;
@@ -27,7 +30,7 @@ public final class MeterBook {
     private static final long WINDOW_MILLIS = WINDOW_SECONDS * 1_000L;
     private static final int WINDOWS = RECENT_SECONDS_MAX / WINDOW_SECONDS;
 
-    private record Total(Reading counts, long usedAtMillis) {}
+    private record Total(Reading counts, MetricHistory history, long usedAtMillis) {}
 
     /** The one that was idle longest comes first. */
     private final SequencedMap<Resource, Total> totals = new LinkedHashMap<>();
@@ -47,6 +50,28 @@ public final class MeterBook {
             }
             windows.computeIfAbsent(window, _ -> new Readings()).add(reading);
             totalOf(reading.resource(), wallMillis).addCounts(reading);
+            Total total = totals.get(reading.resource());
+            if (total != null) {
+                record(reading.units(), total.history(), wallMillis / 1_000);
+            }
+        }
+    }
+
+    /** The names are those of CloudWatch. */
+    private static void record(UnitCounts units, MetricHistory history, long second) {
+        for (Access access : Access.values()) {
+            boolean isRead = access == Access.READ;
+            if (units.consumed(access) > 0) {
+                String name = isRead ? "ConsumedReadCapacityUnits" : "ConsumedWriteCapacityUnits";
+                history.add(name, second, units.consumed(access));
+            }
+            long events = units.throttledCalls(access);
+            if (events > 0) {
+                history.add(
+                        isRead ? "ReadThrottleEvents" : "WriteThrottleEvents",
+                        second,
+                        (double) events);
+            }
         }
     }
 
@@ -57,7 +82,8 @@ public final class MeterBook {
             return others;
         }
         Reading counts = known == null ? new Reading(resource) : known.counts();
-        totals.putLast(resource, new Total(counts, wallMillis));
+        MetricHistory history = known == null ? new MetricHistory() : known.history();
+        totals.putLast(resource, new Total(counts, history, wallMillis));
         return counts;
     }
 
@@ -102,6 +128,24 @@ public final class MeterBook {
         }
         return new AdminResponse.Consumed(
                 process, (int) (wallMillis - first * WINDOW_MILLIS), sum.ranked(KEYS_TOLD));
+    }
+
+    /** Returns the consumed units and the throttle events of a table and its global indexes. */
+    public List<MetricSeries> history(AdminRequest.DescribeTableMetrics asked, long wallMillis) {
+        Resolution resolution = Resolution.reaching(asked.seconds());
+        List<MetricSeries> all = new ArrayList<>();
+        totals.forEach((resource, total) -> {
+            if (resource.accountId().equals(asked.accountId())
+                    && resource.table().equals(asked.tableName())) {
+                all.addAll(total.history().sums(resolution, wallMillis / 1_000, resource.index()));
+            }
+        });
+        return all;
+    }
+
+    /** Returns whether all places are taken, so that the history of a resource may be missing. */
+    public boolean isFull() {
+        return totals.size() >= Readings.RESOURCES_MAX;
     }
 
     private static boolean isAsked(Resource resource, AdminRequest.DescribeConsumption asked) {

@@ -102,6 +102,11 @@ public final class UnitCounts {
         return throttledCalls[place(access, limit)];
     }
 
+    long throttledCalls(Access access) {
+        int first = access.ordinal() * LIMITS;
+        return Arrays.stream(throttledCalls, first, first + LIMITS).sum();
+    }
+
     public OptionalDouble burst(Access access) {
         double units = burst[access.ordinal()];
         return Double.isNaN(units) ? OptionalDouble.empty() : OptionalDouble.of(units);

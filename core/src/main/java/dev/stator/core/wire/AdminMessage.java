@@ -143,6 +143,16 @@ public sealed interface AdminMessage extends Message {
         @Tag(value = 111, since = FeatureLevel.WATCH)
         record ListAlarms() implements ToEachWatch {}
 
+        /** A question for metrics over time, which reach {@code seconds} back. */
+        sealed interface AboutMetrics extends ToEachWatch {}
+
+        @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
+        record DescribeNodeMetrics(String node, int seconds) implements AboutMetrics {}
+
+        @Tag(value = 113, since = FeatureLevel.METRIC_HISTORY)
+        record DescribeTableMetrics(String accountId, String tableName, int seconds)
+                implements AboutMetrics {}
+
         /** Asks a node for the numbers of its replicas. */
         @Tag(value = 24, since = FeatureLevel.HEALTH)
         record CountReplicas() implements ToEachNode {}
@@ -436,6 +446,20 @@ public sealed interface AdminMessage extends Message {
         /** An encoded {@link dev.stator.core.availability.NodeHistory}. */
         @Tag(value = 110, since = FeatureLevel.WATCH)
         record History(Bytes encoded) implements AdminResponse {}
+
+        /**
+         * @param process empty if the node that was asked for is not of this process
+         */
+        @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
+        record NodeMetrics(Optional<ProcessReport> process, List<MetricSeries> series)
+                implements AdminResponse {}
+
+        /**
+         * @param isFull whether the process counts as many tables and indexes as it can
+         */
+        @Tag(value = 113, since = FeatureLevel.METRIC_HISTORY)
+        record TableMetrics(long uptimeSeconds, boolean isFull, List<MetricSeries> series)
+                implements AdminResponse {}
 
         /** The alarms of a process that fire, and those that have ended lately. */
         @Tag(value = 111, since = FeatureLevel.WATCH)

@@ -137,6 +137,9 @@ public final class FeatureLevel {
     /** The history of availability has the times without a quorum, and without leaders. */
     public static final int OUTAGES = 10;
 
+    /** Each process reports its version, and the last day of its nodes' and tables' metrics. */
+    public static final int METRIC_HISTORY = 10;
+
     /** An import keeps its KMSMasterKeyId, and a prefix may have leading and repeated slashes. */
     public static final int TRANSFERS_AS_SENT = 10;
 

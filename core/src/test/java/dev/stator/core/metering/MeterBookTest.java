@@ -7,7 +7,10 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.Consumption.KeyText;
 import dev.stator.core.wire.Consumption.Measure;
+import dev.stator.core.wire.MetricSeries;
+import dev.stator.core.wire.MetricSeries.Datapoint;
 import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.table.Insights;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,36 @@ class MeterBookTest {
                 .filter(total -> total.resource().table().equals(table))
                 .mapToDouble(total -> total.units().consumed(Access.WRITE))
                 .sum();
+    }
+
+    @Test
+    void theHistoryOfATableHasItsIndexesAndNoOtherAccountsTable() {
+        Reading index = new Reading(new Resource("1", "a", "byDate"));
+        index.units().throttle(Access.READ, Limit.MAX_ON_DEMAND, 7);
+        Reading foreign = new Reading(new Resource("2", "a", ""));
+        foreign.units().consume(Access.WRITE, 100);
+        book.add(List.of(written("a", 1), written("b", 50), foreign, index), 11_000);
+        book.add(List.of(written("a", 2)), 19_000);
+
+        assertThat(book.history(new AdminRequest.DescribeTableMetrics("1", "a", 900), 25_000))
+                .containsExactlyInAnyOrder(
+                        new MetricSeries(
+                                "ConsumedWriteCapacityUnits", "", List.of(new Datapoint(10, 3))),
+                        new MetricSeries(
+                                "ReadThrottleEvents", "byDate", List.of(new Datapoint(10, 1))));
+    }
+
+    @Test
+    void aBookSaysWhenItHasNoPlaceForAnotherHistory() {
+        for (int i = 0; i < Readings.RESOURCES_MAX; i++) {
+            assertThat(book.isFull()).isFalse();
+            book.add(List.of(written("t" + i, 1)), 0);
+        }
+        book.add(List.of(written("late", 1)), 0);
+
+        assertThat(book.isFull()).isTrue();
+        assertThat(book.history(new AdminRequest.DescribeTableMetrics("1", "late", 900), 0))
+                .isEmpty();
     }
 
     @Test

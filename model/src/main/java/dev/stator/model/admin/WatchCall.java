@@ -6,7 +6,10 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
-/** The calls about availability and alarms. They need no quorum. Times are seconds since 1970. */
+/**
+ * The calls about availability, alarms and metrics. They need no quorum. Times are seconds since
+ * 1970.
+ */
 public sealed interface WatchCall<A> extends OperatorCall<A> {
     /**
      * An empty text selects all.
@@ -101,4 +104,62 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
             Optional<Long> until,
             String message,
             String page) {}
+
+    /**
+     * @param seconds how far back at least
+     */
+    record DescribeNodeMetrics(String nodeName, @Default("900") int seconds)
+            implements WatchCall<NodeMetrics> {}
+
+    /**
+     * @param rpcAddress empty where the nodes share a process
+     * @param process empty unless the node has answered
+     * @param metrics the average of each step
+     */
+    record NodeMetrics(
+            @Inline AskedNode asked,
+            String rpcAddress,
+            Optional<RunningProcess> process,
+            @Inline MetricData metrics) {}
+
+    /**
+     * @param nodes how many nodes share it, and so its processor time and memory
+     */
+    record RunningProcess(
+            String httpAddress,
+            String version,
+            long uptimeSeconds,
+            long featureLevel,
+            long processors,
+            long memoryBudgetBytes,
+            long nodes) {}
+
+    record MetricData(long from, long to, long stepSeconds, List<Series> series) {}
+
+    /**
+     * @param index the global index that it is about
+     * @param datapoints the oldest first; a step without a value is left out
+     */
+    record Series(String name, Optional<String> index, List<Datapoint> datapoints) {}
+
+    record Datapoint(long time, double value) {}
+
+    /**
+     * Asks for the consumed capacity and the throttle events of a table and its global indexes.
+     *
+     * @param seconds how far back at least
+     */
+    record DescribeTableMetrics(String account, String table, @Default("900") int seconds)
+            implements WatchCall<TableMetrics> {}
+
+    /**
+     * @param metrics the sum of each step, over the routers that have answered
+     */
+    record TableMetrics(@Inline MetricData metrics, List<MeteringNode> nodes) {}
+
+    /**
+     * @param since when it began to count; empty unless it has answered
+     * @param full whether it counts as many tables and indexes as it can, and so may lack this one
+     */
+    record MeteringNode(@Inline AskedNode asked, Optional<Long> since, boolean full) {}
 }

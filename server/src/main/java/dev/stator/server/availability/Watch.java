@@ -5,6 +5,7 @@ import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Envelope;
+import dev.stator.model.error.ApiError;
 import dev.stator.server.transport.Transport;
 import java.net.URI;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,11 +40,15 @@ public final class Watch implements AutoCloseable {
             boolean mayFollowOlder,
             Supplier<List<String>> unheard) {}
 
+    private static final AdminResponse STARTING =
+            new AdminResponse.Failed(new ApiError.ServiceUnavailable("The node is starting"));
+
     private final String node;
     private final Measures measures = new Measures();
     private final Alarms alarms = new Alarms(measures);
     private final HistoryThread history;
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
+    private volatile Function<AdminRequest.AboutMetrics, AdminResponse> metrics = _ -> STARTING;
 
     /**
      * @param node names the process in answers and alarms
@@ -64,6 +70,11 @@ public final class Watch implements AutoCloseable {
     /** Makes an alarm of each death and long freeze. On a developer's machine these are routine. */
     public void alarmOnSilences() {
         alarms.add(history::faults);
+    }
+
+    /** Sets what answers the questions for metrics. It must not wait. */
+    public void answerMetricsBy(Function<AdminRequest.AboutMetrics, AdminResponse> source) {
+        metrics = source;
     }
 
     /** Ends the silence of the process. Call it once the process takes requests. */
@@ -96,6 +107,7 @@ public final class Watch implements AutoCloseable {
                                         new AdminAnswer(call.callId(), response)));
         switch ((AdminRequest.ToEachWatch) call.request()) {
             case AdminRequest.DescribeHistory(var query) -> history.ask(query, reply);
+            case AdminRequest.AboutMetrics asked -> reply.accept(metrics.apply(asked));
             case AdminRequest.ListAlarms _ ->
                     reply.accept(new AdminResponse.Alarms(node, alarms.all()));
         }

@@ -5,6 +5,7 @@ import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.ProgramVersion;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.process.ClusterLauncher;
@@ -33,7 +34,7 @@ public final class StatorCommand {
         CommandSpec spec =
                 SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(CommandList.OF_STATOR))
                         .name("stator")
-                        .version("stator " + version())
+                        .version("stator " + ProgramVersion.TEXT)
                         .addSubcommand(
                                 "start", subcommand(new StartCommand(launcher, console).spec()))
                         .addSubcommand(
@@ -84,13 +85,8 @@ public final class StatorCommand {
     }
 
     private static CommandLine subcommand(CommandSpec spec) {
-        spec.version("stator " + version());
+        spec.version("stator " + ProgramVersion.TEXT);
         return new CommandLine(spec);
-    }
-
-    private static String version() {
-        String version = StatorCommand.class.getPackage().getImplementationVersion();
-        return version == null ? "(built from source)" : version;
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.formation.Genesis;
@@ -28,6 +29,7 @@ import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.MetricRecorder;
 import dev.stator.server.monitoring.OutageWatch;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.ScrubMetrics;
@@ -67,6 +69,7 @@ public final class EmbeddedCluster implements RunningServer {
     private static final long INDEX_POLL_MILLIS = 10;
     private static final int INDEX_POLLS_MAX = 3_000;
 
+    private final long startedNanos = System.nanoTime();
     private final Settings settings;
     private final MemoryBudget memory;
     private final ZoneDirectories zones;
@@ -167,7 +170,10 @@ public final class EmbeddedCluster implements RunningServer {
                         : Optional.empty();
         http.countInto(watch.measures());
         outages.start(health, _ -> false, false);
-        watch.alarms().add(new FaultWatch(health, this::addFaults));
+        Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
+        MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
+        watch.answerMetricsBy(recorder::answer);
+        watch.alarms().add(new FaultWatch(health, this::addFaults, recorder));
         watch.start(
                 new Watch.Place(directory, 0, false, List::of),
                 genesis.clusterId(),

@@ -2,6 +2,7 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
+import dev.stator.core.metering.MetricHistory;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
@@ -13,27 +14,31 @@ import java.util.function.Supplier;
 
 /** Supplies the alarms of a process with the faults of its nodes. One thread calls it. */
 public final class FaultWatch implements Supplier<List<Condition>> {
-    /** Reading the state of all replicas takes the time of the shards, so it is done seldom. */
-    private static final long READ_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthWatch health;
     private final Consumer<Scrape> others;
-    private long nextReadNanos = System.nanoTime();
+    private final MetricRecorder recorder;
+    private long readStep = -1;
     private List<Condition> ofMetrics = List.of();
 
     /**
      * @param others adds the metrics of scrub, archive and certificates
+     * @param recorder gets each reading of the nodes' state
      */
-    public FaultWatch(HealthWatch health, Consumer<Scrape> others) {
+    public FaultWatch(HealthWatch health, Consumer<Scrape> others, MetricRecorder recorder) {
+        this.recorder = recorder;
         this.health = health;
         this.others = others;
     }
 
     @Override
     public List<Condition> get() {
-        if (System.nanoTime() - nextReadNanos >= 0) {
-            read();
-            nextReadNanos = System.nanoTime() + READ_EVERY_NANOS;
+        // Reading the state of all replicas takes the time of the shards, so it is done once a
+        // step.
+        long second = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        if (second / MetricHistory.FINEST_STEP_SECONDS != readStep) {
+            readStep = second / MetricHistory.FINEST_STEP_SECONDS;
+            read(second);
         }
         List<Condition> all = new ArrayList<>(health.conditions());
         for (String node : health.unheard()) {
@@ -48,7 +53,7 @@ public final class FaultWatch implements Supplier<List<Condition>> {
     }
 
     /** While a running node does not give its state, the last conditions still hold. */
-    private void read() {
+    private void read(long second) {
         List<NodeRuntime> running = health.nodes().stream().filter(NodeRuntime::isRunning).toList();
         List<NodeStatus> told = running.stream().flatMap(node -> node.status().stream()).toList();
         if (told.size() == running.size()) {
@@ -59,5 +64,6 @@ public final class FaultWatch implements Supplier<List<Condition>> {
             others.accept(all);
             ofMetrics = MetricAlarms.of(all);
         }
+        recorder.record(told, second);
     }
 }

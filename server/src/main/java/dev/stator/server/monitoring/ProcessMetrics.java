@@ -124,7 +124,7 @@ public final class ProcessMetrics {
         }
     }
 
-    private static long entriesAfter(NodeStatus node, ToLongFunction<ReplicaStatus> lsn) {
+    static long entriesAfter(NodeStatus node, ToLongFunction<ReplicaStatus> lsn) {
         return node.replicas().stream()
                 .mapToLong(replica -> replica.lastLsn() - lsn.applyAsLong(replica))
                 .sum();

@@ -22,6 +22,7 @@ import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.canary.Canaries;
 import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -47,6 +48,7 @@ import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.MetricRecorder;
 import dev.stator.server.monitoring.OutageWatch;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.ScrubMetrics;
@@ -92,6 +94,7 @@ import org.slf4j.LoggerFactory;
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
+    private final long startedNanos = System.nanoTime();
     private final NodeConfig config;
     private final Settings settings;
     private final int processors;
@@ -387,7 +390,10 @@ final class NodeProcess implements RunningServer {
                     RpcMetrics.addTo(all, rpc, security.tls(), clocks);
                     CertificateMetrics.addTo(all, server);
                 };
-        watch.alarms().add(new FaultWatch(health, faults));
+        Endpoint bound = new Endpoint(config.self().http().host(), server.address().getPort());
+        MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
+        watch.answerMetricsBy(recorder::answer);
+        watch.alarms().add(new FaultWatch(health, faults, recorder));
         if (settings.has(Setting.METRICS)) {
             MetricsEndpoint endpoint =
                     ProcessMetrics.listen(

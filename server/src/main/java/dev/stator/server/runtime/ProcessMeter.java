@@ -69,6 +69,15 @@ public final class ProcessMeter {
         }
     }
 
+    /** Returns the history of a table, as far as the routers have handed their counts over. */
+    public AdminResponse.TableMetrics history(
+            AdminRequest.DescribeTableMetrics asked, long uptimeSeconds) {
+        synchronized (book) {
+            return new AdminResponse.TableMetrics(
+                    uptimeSeconds, book.isFull(), book.history(asked, System.currentTimeMillis()));
+        }
+    }
+
     private CompletableFuture<Void> handedOver() {
         return CompletableFuture.allOf(
                         routers.stream()

@@ -34,6 +34,10 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case WatchCall.DescribeAvailability describe ->
                     WatchOperations.describe(describe, context);
             case WatchCall.ListAlarms list -> AlarmListing.list(list, context);
+            case WatchCall.DescribeNodeMetrics describe ->
+                    MetricListing.describe(describe, context);
+            case WatchCall.DescribeTableMetrics describe ->
+                    MetricListing.describe(describe, context);
             case CapacityCall.DescribeCapacity describe ->
                     CapacityListing.describe(describe, context);
             case CapacityCall.ConfigureThrottling configure ->

@@ -176,6 +176,10 @@ public enum Operation {
     DESCRIBE_AVAILABILITY(
             "DescribeAvailability", OPERATORS, stator("DescribeAvailability"), READ, NONE),
     LIST_ALARMS("ListAlarms", OPERATORS, stator("ListAlarms"), READ, NONE),
+    DESCRIBE_NODE_METRICS(
+            "DescribeNodeMetrics", OPERATORS, stator("DescribeNodeMetrics"), READ, NONE),
+    DESCRIBE_TABLE_METRICS(
+            "DescribeTableMetrics", OPERATORS, stator("DescribeTableMetrics"), READ, NONE),
     CONFIGURE_THROTTLING(
             "ConfigureThrottling", OPERATORS, stator("ConfigureThrottling"), WRITE, NONE),
     DESCRIBE_CAPACITY("DescribeCapacity", OPERATORS, stator("DescribeCapacity"), READ, NONE),
