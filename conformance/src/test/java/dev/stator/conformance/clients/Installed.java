@@ -108,7 +108,7 @@ public final class Installed {
     }
 
     /** Whether a command can be run and says that it is well. */
-    static boolean works(Path directory, String... command) throws InterruptedException {
+    public static boolean works(Path directory, String... command) throws InterruptedException {
         try {
             return run(directory, List.of(command)).exitCode() == 0;
         } catch (IOException notThere) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /** A MinIO server. */
-final class Minio extends S3Process {
-    Minio(Path directory) throws IOException {
+public final class Minio extends S3Process {
+    public Minio(Path directory) throws IOException {
         super("minio", directory);
         Files.createDirectories(directory.resolve("data").resolve(BUCKET));
         start();

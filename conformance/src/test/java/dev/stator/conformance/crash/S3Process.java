@@ -27,12 +27,12 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** An S3 server with one bucket, on a loopback address. */
-abstract class S3Process implements AutoCloseable {
+public abstract class S3Process implements AutoCloseable {
     static final String BUCKET = "archive";
 
     private static final int STARTS_MAX = 3;
-    static final String USER = "stator-test";
-    static final String PASSWORD = "stator-test-secret";
+    public static final String USER = "stator-test";
+    public static final String PASSWORD = "stator-test-secret";
 
     /** Give a process the credentials of the server. */
     static final List<String> JAVA_OPTIONS =
@@ -109,7 +109,7 @@ abstract class S3Process implements AutoCloseable {
         }
     }
 
-    URI endpoint() {
+    public URI endpoint() {
         return endpoint;
     }
 
