@@ -47,6 +47,7 @@ final class NodeCommand implements Callable<Integer> {
                         "    - {name: beta, zone: b, rpc: \"10.0.0.2:7400\", http: \"10.0.0.2:8000\", dataDir: /data}",
                         "    - {name: gamma, zone: c, rpc: \"10.0.0.3:7400\", http: \"10.0.0.3:8000\", dataDir: /data}",
                         "  archive: s3://bucket/prefix        # needed for backups and point-in-time recovery",
+                        "  archiveEndpoint: https://s3.example:9000     # leave out for Amazon S3",
                         "  credentials:                       # without this key, every access key is accepted",
                         "    - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own}",
                         "  tls: {certificate: cert.pem, key: key.pem}   # HTTPS for clients",

@@ -148,7 +148,7 @@ final class RecoverCommand implements Callable<Integer> {
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
                         "  stator recover /mnt/alpha /mnt/beta --output recovered",
-                        "  stator recover --archive s3://backups/stator --backup nightly --output recovered")
+                        "  stator recover --archive /mnt/archive --backup nightly --output recovered")
                 .exitCodeList(
                         ExitCode.listed(
                                 Map.of(

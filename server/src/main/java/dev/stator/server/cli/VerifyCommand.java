@@ -68,7 +68,7 @@ final class VerifyCommand implements Callable<Integer> {
                         "  left out    the table was being created, loaded or deleted",
                         "Examples:",
                         "  stator verify /var/lib/stator",
-                        "  stator verify --archive s3://backups/stator --archive-key-file archive.key")
+                        "  stator verify --archive s3://backups/stator --archive-endpoint https://s3.example:9000")
                 .exitCodeList(
                         ExitCode.listed(
                                 Map.of(
