@@ -237,7 +237,7 @@ class ManualExamplesTest {
             try (Stream<Path> files = Files.walk(work.resolve("archive"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     byte[] bytes = Files.readAllBytes(file);
-                    for (int at = LARGE_ITEM_BYTES;
+                    for (int at = DAMAGE_DISTANCE_BYTES / 2;
                             at < bytes.length - LARGE_ITEM_BYTES;
                             at += DAMAGE_DISTANCE_BYTES) {
                         bytes[at] ^= 1;
@@ -267,6 +267,8 @@ class ManualExamplesTest {
             Files.writeString(file, Files.readString(file).replace("archive: archive\n", settings));
             shell.stopJobs();
             tutorial.repeat(START_NODES);
+            page.awaitNext();
+            // The times of the earlier place show before the bucket has its full copies.
             page.awaitNext();
 
             page.runUpTo("\"Rules\"");
