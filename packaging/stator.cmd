@@ -10,7 +10,7 @@ if defined STATOR_JAVA_HOME if not exist "%JAVA%.exe" (echo stator: STATOR_JAVA_
 set "MODULE=server"
 set "SUBCOMMAND=%~1"
 if "%~1"=="help" set "SUBCOMMAND=%~2"
-for %%s in (bench canary fuzz poweroff-test gameday admin import export tail bare-server disk-floor profile-report) do if "%SUBCOMMAND%"=="%%s" set "MODULE=tools"
+for %%s in (bench canary fuzz poweroff-test gameday admin support-bundle import export tail bare-server disk-floor profile-report) do if "%SUBCOMMAND%"=="%%s" set "MODULE=tools"
 if "%MODULE%"=="tools" if not defined STATOR_JAVA_OPTS set "STATOR_JAVA_OPTS=-XX:+UseSerialGC"
 if not defined STATOR_JAVA_OPTS set "STATOR_JAVA_OPTS=-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=300000 -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9"
 rem The heap of a server on disk, as lib/programs sizes it by default. An -Xmx of STATOR_JAVA_OPTS wins.

@@ -205,6 +205,12 @@ interface AskedNode {
   Answer: string;
 }
 
+interface Diagnostics extends AskedNode {
+  Versions?: string;
+  Settings?: string;
+  Metrics?: string;
+}
+
 interface Alarms {
   Alarms: Array<Alarm>;
   Ended: Array<Alarm>;
@@ -483,6 +489,7 @@ interface OperatorCallAnswers {
   DescribeHeat: Heat;
   ListScrubs: Scrubs;
   DescribeAvailability: Availability;
+  DescribeDiagnostics: Diagnostics;
   ListAlarms: Alarms;
   DescribeNodeMetrics: NodeMetrics;
   DescribeTableMetrics: TableMetrics;

@@ -231,6 +231,7 @@ class AccountsTest {
                     DescribeHeat   | {}                            | "Rows":[
                     ListScrubs     | {}                            | "Overdue":false
                     DescribeArchive | {}                           | "Findings":[
+                    DescribeDiagnostics | {"NodeName":"embedded"}  | "Versions":"stator
                     ConfigureThrottling | {}                       | "Mode":"off"
                     DescribeAvailability | {}                      | "Points":[
                     ListAlarms     | {}                            | "Alarms":[

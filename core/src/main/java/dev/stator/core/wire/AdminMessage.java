@@ -137,6 +137,10 @@ public sealed interface AdminMessage extends Message {
         /** A question that the watch of each process answers. No role of a node gets it. */
         sealed interface ToEachWatch extends ToEachNode {}
 
+        /** Only the process of this name answers with its metrics. */
+        @Tag(value = 114, since = FeatureLevel.DIAGNOSTICS)
+        record DescribeDiagnostics(String node) implements ToEachWatch {}
+
         @Tag(value = 110, since = FeatureLevel.WATCH)
         record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
 
@@ -468,6 +472,11 @@ public sealed interface AdminMessage extends Message {
                 alarms = List.copyOf(alarms);
             }
         }
+
+        /** What a process contributes to a bug report, as text. */
+        @Tag(value = 114, since = FeatureLevel.DIAGNOSTICS)
+        record Diagnostics(String node, String versions, String settings, Optional<String> metrics)
+                implements AdminResponse {}
 
         /** The setting, and the mode that follows from it on the node of auto-admin. */
         @Tag(value = 50, since = FeatureLevel.THROTTLING)

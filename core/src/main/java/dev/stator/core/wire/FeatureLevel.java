@@ -155,6 +155,9 @@ public final class FeatureLevel {
     /** Followers hold their copies of entries back from the archive, and upload digests. */
     public static final int HELD_COPIES = 10;
 
+    /** Each process tells its versions, settings and metrics for a bug report. */
+    public static final int DIAGNOSTICS = 10;
+
     /** The items of backups, transfers and jobs state their format version. */
     public static final int FORMAT_VERSIONS = 10;
 

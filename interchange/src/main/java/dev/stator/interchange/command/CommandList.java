@@ -23,6 +23,9 @@ public record CommandList(List<Group> groups) {
                                                     "admin",
                                                     "Inspects and changes a running cluster."),
                                             new Entry(
+                                                    "support-bundle",
+                                                    "Writes one file for a bug report, without items or secrets."),
+                                            new Entry(
                                                     "canary",
                                                     "Tests endpoints as a client does, and reports errors and latency."),
                                             new Entry(

@@ -83,6 +83,25 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
      */
     record AskedNode(String name, String answer) {}
 
+    /**
+     * Asks one process what a bug report needs.
+     *
+     * @param nodeName as {@link Alarms#nodes} has it
+     */
+    record DescribeDiagnostics(String nodeName) implements WatchCall<Diagnostics> {}
+
+    /**
+     * Each part is text. All are empty unless the node has answered.
+     *
+     * @param settings those that were given, without secrets
+     * @param metrics in the format of Prometheus; empty while the node is still gathering them
+     */
+    record Diagnostics(
+            @Inline AskedNode asked,
+            Optional<String> versions,
+            Optional<String> settings,
+            Optional<String> metrics) {}
+
     record ListAlarms() implements WatchCall<Alarms> {}
 
     /**

@@ -47,6 +47,7 @@ public final class Watch implements AutoCloseable {
     private final Measures measures = new Measures();
     private final Alarms alarms = new Alarms(measures);
     private final HistoryThread history;
+    private volatile Optional<Diagnostics> diagnostics = Optional.empty();
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
     private volatile Function<AdminRequest.AboutMetrics, AdminResponse> metrics = _ -> STARTING;
 
@@ -57,6 +58,11 @@ public final class Watch implements AutoCloseable {
         this.node = node;
         this.history = new HistoryThread(node, measures);
         alarms.add(history::conditions);
+    }
+
+    /** Sets what answers the questions for a bug report. */
+    public void diagnoseBy(Diagnostics source) {
+        diagnostics = Optional.of(source);
     }
 
     public Measures measures() {
@@ -106,6 +112,8 @@ public final class Watch implements AutoCloseable {
                                         envelope.from(),
                                         new AdminAnswer(call.callId(), response)));
         switch ((AdminRequest.ToEachWatch) call.request()) {
+            case AdminRequest.DescribeDiagnostics(String asked) ->
+                    diagnostics.ifPresent(own -> own.answer(node, asked.equals(node), reply));
             case AdminRequest.DescribeHistory(var query) -> history.ask(query, reply);
             case AdminRequest.AboutMetrics asked -> reply.accept(metrics.apply(asked));
             case AdminRequest.ListAlarms _ ->

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -28,6 +30,9 @@ public final class Setting<T> {
         START,
         NODE
     }
+
+    /** Stands for a value that may be secret. */
+    public static final String LEFT_OUT = "(set, left out)";
 
     /** The declarations below add themselves. */
     private static final List<Setting<?>> ALL = new ArrayList<>();
@@ -45,6 +50,7 @@ public final class Setting<T> {
             key("host", Parser.text("HOST", text -> new Endpoint(text, 0).host()))
                     .flag("--host")
                     .only(Command.START)
+                    .notSecret()
                     .help(
                             "Listen on this address. localhost means 127.0.0.1 and ::1, which only this machine can reach. With 0.0.0.0 other machines can connect too, so configure credentials.")
                     .orElse("localhost");
@@ -52,24 +58,28 @@ public final class Setting<T> {
             key("port", Parsers.PORT)
                     .flag("--port")
                     .only(Command.START)
+                    .notSecret()
                     .help("Serve clients on this TCP port; 0 takes any free one.")
                     .orElse("8000");
     public static final Setting<Path> DATA_DIR =
             key("dataDir", Parser.text("DIR", Folder.DATA::parse).inFile(Setting::dataDir))
                     .flag("--data-dir")
                     .only(Command.START)
+                    .notSecret()
                     .help("Store the data in this directory, which is created if it is missing.")
                     .orElse("stator-data");
     public static final Setting<Boolean> IN_MEMORY =
             key("inMemory", Parsers.SWITCH.inFile(Setting::inMemory))
                     .flag("--in-memory")
                     .only(Command.START)
+                    .notSecret()
                     .help(
                             "Write nothing to disk. All data is lost when the process ends. This is meant for tests.")
                     .orElse("false");
     public static final Setting<Optional<Path>> SEED =
             flag("--seed", Parsers.path("DIR"))
                     .only(Command.START)
+                    .notSecret()
                     .help(
                             "Create tables and load their items from this directory, once for each table. It may hold CreateTable requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
                     .optional();
@@ -77,6 +87,7 @@ public final class Setting<T> {
             flag("--as-dynamodb-local", Parsers.SWITCH)
                     .only(Command.START)
                     .hidden()
+                    .notSecret()
                     .help("Refuse GET / as DynamoDB Local does, whose command line this is.")
                     .orElse("false");
 
@@ -85,58 +96,68 @@ public final class Setting<T> {
     public static final Setting<String> NAME =
             flag("--name", Parser.text("NAME", text -> text))
                     .only(Command.NODE)
+                    .notSecret()
                     .help("The name of this node in the configuration file.")
                     .required();
     public static final Setting<List<NodeEntry>> NODES =
             key("nodes", Parser.structured(NodeEntries.KEYS, NodeEntries::read))
                     .only(Command.NODE)
+                    .shownAs(Setting::placesOf)
                     .help(
                             "The nodes of the cluster, 300 at most. A new cluster has them in exactly three zones.")
                     .required();
     public static final Setting<Optional<Path>> NODE_DATA_DIR =
             flag("--data-dir", Parser.text("DIR", Folder.DATA::parse))
                     .only(Command.NODE)
+                    .notSecret()
                     .help("Store this node's data in this directory.")
                     .optional("the dataDir in the file");
     public static final Setting<Optional<NodeRoles>> ROLES =
             flag("--role", Parser.words("ROLE", Parsers::roles))
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "Give the node only these roles: router, memds, storage, log. Repeat the flag or use commas for more.")
                     .optional("the roles in the file, else router, memds and storage");
     public static final Setting<Boolean> JOIN =
             flag("--join", Parsers.SWITCH)
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "Join the cluster of the other nodes in the file, which may list only some of them. It has no effect on a node that is already a member.")
                     .orElse("false");
     public static final Setting<Boolean> NEW_ZONE =
             flag("--new-zone", Parsers.SWITCH)
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "With --join: allow a zone that the cluster does not have yet. Replicas are then placed in that zone, so it must fail independently of the others.")
                     .orElse("false");
     public static final Setting<Boolean> DISK_REPLACED =
             flag("--disk-replaced", Parsers.SWITCH)
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "Rebuild a member's empty data directory from the other nodes, which must all be up. It has no effect on a directory that is not empty, or before the cluster has formed.")
                     .orElse("false");
     public static final Setting<Integer> FEATURE_LEVEL =
             key("featureLevel", Parsers.number("LEVEL", FeatureLevel.FIRST, FeatureLevel.HIGHEST))
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "Keep the cluster at or below this feature level, so that an upgrade can be rolled back.")
                     .orElse(Integer.toString(FeatureLevel.HIGHEST));
     public static final Setting<Boolean> CANARIES =
             key("canaries", Parsers.SWITCH)
                     .only(Command.NODE)
+                    .notSecret()
                     .help(
                             "Run a canary in each zone, which sends test requests through the http port of every router. To turn the canaries off, set false on all nodes.")
                     .orElse("true");
     public static final Setting<Optional<RpcTlsConfig>> RPC_TLS =
             key("rpcTls", Parsers.section(RpcTlsConfig.KEYS, RpcTlsConfig::read))
                     .only(Command.NODE)
+                    .shownAs(tls -> tls.certificates().path() + ", required: " + tls.required())
                     .help("Use TLS between the nodes.")
                     .optional("no TLS");
 
@@ -144,16 +165,19 @@ public final class Setting<T> {
 
     public static final Setting<Optional<Path>> CREDENTIALS_FILE =
             key("credentialsFile", Parsers.path("FILE"))
+                    .notSecret()
                     .help(
                             "Read the list 'credentials' from this file instead. Changes take effect within a second. An invalid file is logged and ignored, unless the server is starting.")
                     .optional();
     public static final Setting<Optional<String>> REGION =
             key("region", Parser.text("NAME", Parsers::region))
+                    .notSecret()
                     .help(
                             "The region in ARNs. With credentials, requests that are signed for another region are rejected.")
                     .optional("the region that each request is signed for");
     public static final Setting<Optional<TlsFiles>> TLS =
             key("tls", Parsers.section(TlsFiles.KEYS, TlsFiles::read))
+                    .shownAs(files -> files.paths().toString())
                     .help(
                             "Serve clients with HTTPS only. Renewed files take effect within a second.")
                     .optional();
@@ -163,37 +187,42 @@ public final class Setting<T> {
                             Parser.structured(
                                     CredentialsFile.KEYS,
                                     (top, key, _) -> CredentialsFile.inline(top, key)))
+                    .secret()
                     .help(
                             "Accept only these access keys, 10,000 at most. Without credentials, a key of twelve digits is the account of that number, and all other keys share the account 123456789012.")
                     .orElse(List.of(), "every key is accepted");
     public static final Setting<WebOrigins> ALLOWED_ORIGINS =
             key("allowedOrigins", Parsers.ORIGINS)
                     .flag("--allowed-origins")
+                    .notSecret()
                     .help(
                             "Allow only web pages of these origins to call the API, separated by commas. An entry is an origin such as http://localhost:3000, a pattern such as https://*.example.com or http://localhost:*, or a host with any scheme and port. 'none' allows no page, and * every page.")
                     .orElse("*");
     public static final Setting<HostNames> ALLOWED_HOSTS =
             key("allowedHosts", Parser.words("NAMES", HostNames::parse))
                     .flag("--allowed-hosts")
+                    .notSecret()
                     .help(
                             "Accept requests only for local host names and these, such as the name of a proxy. *.example.com allows every subdomain, and * every name.")
                     .orElse(
                             HostNames.NONE,
                             "local names on a loopback address without credentials, otherwise every name");
     public static final Setting<Boolean> CONSOLE =
-            key("console", Parsers.SWITCH).help("Serve the console.").orElse("true");
+            key("console", Parsers.SWITCH).notSecret().help("Serve the console.").orElse("true");
 
     // ---- Operation
 
     public static final Setting<Optional<Endpoint>> METRICS =
             key("metrics", Parsers.LISTENER)
                     .flag("--metrics-port")
+                    .notSecret()
                     .help(
                             "Serve Prometheus metrics at /metrics, without authentication. The flag takes a port on 127.0.0.1, or 0 for any free one. The key takes HOST:PORT.")
                     .optional("none");
     public static final Setting<Duration> SCRUB_PERIOD =
             key("scrubPeriod", Parser.text("TIME", Parsers::period))
                     .flag("--scrub-period")
+                    .notSecret()
                     .help(
                             "Compare the replicas of each partition once in this period, from 1s to 365d, such as 12h or 7d.")
                     .orElse(Duration.ofMillis(ScrubLimits.DEFAULT.periodMillis()).toDays() + "d");
@@ -203,17 +232,20 @@ public final class Setting<T> {
                             Parsers.number(
                                     "MIB", "a number of MiB per second from %d to %d", 1, 10_000))
                     .flag("--scrub-rate")
+                    .notSecret()
                     .help(
                             "Limit how fast a node checks the partitions that it leads, in MiB per second.")
                     .orElse(Long.toString(ScrubLimits.DEFAULT.bytesPerSecond() >> 20));
     public static final Setting<ThrottlingMode> THROTTLING =
             key("throttling", Parser.text("MODE", Parsers::throttling))
                     .flag("--throttling")
+                    .notSecret()
                     .help(
                             "off, provisioned or report. provisioned throttles requests that exceed a table's capacity, as DynamoDB does. report only counts them.")
                     .orElse("off");
     public static final Setting<List<URI>> ALARM_WEBHOOKS =
             key("alarmWebhooks", Parser.words("URLS", Parsers::webhooks))
+                    .secret()
                     .help(
                             "Post alarms to these URLs in the format of Alertmanager, 8 URLs at most. A URL without a path gets /api/v2/alerts; USER:PASSWORD@HOST uses basic authentication. Each change is posted, and all firing alarms every 30 s. The labels are alertname, severity, cluster, node and subject.")
                     .orElse(List.of(), "none");
@@ -223,40 +255,47 @@ public final class Setting<T> {
     public static final Setting<Optional<ArchiveLocation>> ARCHIVE =
             key("archive", Parsers.place(Folder.ARCHIVE, ArchiveLocation::parse))
                     .flag("--archive")
+                    .notSecret()
                     .help(
                             "The archive, which holds backups and the changes for point-in-time recovery: a directory or s3://BUCKET/PREFIX. Without it, 'stator start' keeps an archive in its data directory, and a cluster of 'stator node' has no backups.")
                     .optional();
     public static final Setting<Optional<URI>> ARCHIVE_ENDPOINT =
             key("archiveEndpoint", Parser.text("URL", Parsers::s3Endpoint))
                     .flag("--archive-endpoint")
+                    .shownAs(Setting::serverOf)
                     .help("The URL of the S3 server that has the archive's bucket.")
                     .optional("AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, else Amazon S3");
     public static final Setting<Optional<String>> ARCHIVE_PROFILE =
             key("archiveProfile", Parsers.S3_NAME)
                     .flag("--archive-profile")
+                    .notSecret()
                     .help(
                             "The AWS profile with the credentials for the archive's bucket. Without it, the AWS SDK's default credentials are used.")
                     .optional();
     public static final Setting<Optional<String>> ARCHIVE_REGION =
             key("archiveRegion", Parsers.S3_NAME)
                     .flag("--archive-region")
+                    .notSecret()
                     .help(
                             "The region of the archive's bucket. Without it, the profile's region or AWS_REGION is used.")
                     .optional();
     public static final Setting<Optional<S3Access.Addressing>> ARCHIVE_ADDRESSING =
             key("archiveAddressing", Parsers.S3_STYLE)
                     .flag("--archive-addressing")
+                    .notSecret()
                     .help("path or host: which part of the URL names the archive's bucket.")
                     .optional("path if an endpoint is set");
     public static final Setting<Optional<Path>> ARCHIVE_KEY_FILE =
             key("archiveKeyFile", Parsers.path("FILE"))
                     .flag("--archive-key-file")
+                    .notSecret()
                     .help(
                             "Encrypt the archive with the first key in this file. Further keys, one per line, only decrypt. 'openssl rand -hex 32' creates a key.")
                     .optional();
     public static final Setting<Optional<Integer>> ARCHIVE_SPOOL_MIB =
             key("archiveSpool", Parsers.MIB)
                     .flag("--archive-spool")
+                    .notSecret()
                     .help(
                             "Queue at most this many MiB of changes on each node's disk while the archive is unreachable. Beyond that, the recovery windows get a gap.")
                     .optional("a tenth of the free disk space");
@@ -264,6 +303,7 @@ public final class Setting<T> {
             key("archiveSize", Parsers.MIB)
                     .flag("--archive-size")
                     .only(Command.START)
+                    .notSecret()
                     .help(
                             "The size limit in MiB of the archive in the data directory. The oldest restore points are dropped to stay below it. With --in-memory, the default is a share of the memory.")
                     .orElse("10240");
@@ -273,6 +313,7 @@ public final class Setting<T> {
     public static final Setting<Optional<BucketStore>> BUCKET_STORE =
             key("bucketStore", Parsers.place(Folder.BUCKETS, BucketStore::parse))
                     .flag("--bucket-store")
+                    .shownAs(Setting::placeOf)
                     .help(
                             "Where the buckets for exports and imports are: the URL of an S3 server, s3:// for Amazon S3, or a directory whose folders are the buckets. Without it, 'stator start' uses buckets/ in its data directory.")
                     .optional();
@@ -282,18 +323,24 @@ public final class Setting<T> {
                             Parser.structured(
                                     BucketAccounts.KEYS,
                                     (top, key, _) -> BucketAccounts.read(top, key)))
+                    .notSecret()
                     .help(
                             "The buckets that accounts may use for exports and imports, 1,000 at most. An S3 server requires this key.")
                     .orElse(Map.of(), "account 123456789012 may use every folder");
     public static final Setting<Optional<String>> BUCKET_PROFILE =
             key("bucketProfile", Parsers.S3_NAME)
+                    .notSecret()
                     .help(
                             "The AWS profile with the credentials for the buckets. Without it, the AWS SDK's default credentials are used.")
                     .optional();
     public static final Setting<Optional<String>> BUCKET_REGION =
-            key("bucketRegion", Parsers.S3_NAME).help("The region of the buckets.").optional();
+            key("bucketRegion", Parsers.S3_NAME)
+                    .notSecret()
+                    .help("The region of the buckets.")
+                    .optional();
     public static final Setting<Optional<S3Access.Addressing>> BUCKET_ADDRESSING =
             key("bucketAddressing", Parsers.S3_STYLE)
+                    .notSecret()
                     .help("path or host: which part of the URL names a bucket.")
                     .optional("path if bucketStore is a URL");
 
@@ -369,6 +416,12 @@ public final class Setting<T> {
         return parser.form() == Parser.Form.WORDS;
     }
 
+    /** Returns the name with as much of a given value as the declaration lets a bug report have. */
+    String lineOf(Object value) {
+        Object given = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
+        return (key().isEmpty() ? flag() : key()) + ": " + declared.show(given);
+    }
+
     Parser<T> parser() {
         return parser;
     }
@@ -388,12 +441,14 @@ public final class Setting<T> {
     private static Declaration<Path> config(Command command) {
         return flag("--config", Parsers.path("FILE"))
                 .only(command)
+                .notSecret()
                 .help("Read the configuration from this YAML file, of at most 1 MiB.");
     }
 
     private static Declaration<Level> logLevel(Command command) {
         return flag("--log-level", Parser.text("LEVEL", Parsers::level))
                 .only(command)
+                .notSecret()
                 .help(
                         "Log messages of this level and above to the standard error: error, warn, info, debug or trace.");
     }
@@ -411,6 +466,37 @@ public final class Setting<T> {
         return flags.has(DATA_DIR) ? Optional.empty() : inMemory;
     }
 
+    private static String placesOf(List<NodeEntry> nodes) {
+        return nodes.stream()
+                .map(node ->
+                        "\n  %s: zone %s, rack '%s', rpc %s, http %s, dataDir %s, roles %s"
+                                .formatted(
+                                        node.name(),
+                                        node.zone(),
+                                        node.rack(),
+                                        node.rpc(),
+                                        node.http(),
+                                        node.dataDir(),
+                                        node.roles()))
+                .collect(Collectors.joining());
+    }
+
+    /** The rest of a URL may hold a token. */
+    private static String serverOf(URI url) {
+        return url.getScheme()
+                + "://"
+                + url.getHost()
+                + (url.getPort() < 0 ? "" : ":" + url.getPort());
+    }
+
+    private static String placeOf(BucketStore store) {
+        return switch (store) {
+            case BucketStore.Directory(Path path) -> path.toString();
+            case BucketStore.Server(var endpoint) ->
+                    endpoint.map(Setting::serverOf).orElse("s3://");
+        };
+    }
+
     /** Collects the parts of a setting. The default comes last, and completes it. */
     private static final class Declaration<T> {
         private final String key;
@@ -419,6 +505,7 @@ public final class Setting<T> {
         private String help = "";
         private Set<Command> commands = EnumSet.allOf(Command.class);
         private boolean isHidden;
+        private @Nullable Function<T, String> shown;
 
         Declaration(String key, Parser<T> parser) {
             this.key = key;
@@ -438,6 +525,27 @@ public final class Setting<T> {
         Declaration<T> hidden() {
             isHidden = true;
             return this;
+        }
+
+        /** A bug report has the value. */
+        Declaration<T> notSecret() {
+            return shownAs(String::valueOf);
+        }
+
+        /** A bug report says only that it is set. */
+        Declaration<T> secret() {
+            return shownAs(_ -> LEFT_OUT);
+        }
+
+        /** A bug report has these parts of the value, and no others. */
+        Declaration<T> shownAs(Function<T, String> parts) {
+            shown = parts;
+            return this;
+        }
+
+        @SuppressWarnings("unchecked") // Only this declaration's parser has made the value.
+        String show(Object value) {
+            return Objects.requireNonNull(shown).apply((T) value);
         }
 
         Declaration<T> help(String text) {
@@ -467,7 +575,9 @@ public final class Setting<T> {
             return add(new Setting<>(this, parser, null, ""));
         }
 
-        private static <V> Setting<V> add(Setting<V> setting) {
+        private <V> Setting<V> add(Setting<V> setting) {
+            Objects.requireNonNull(
+                    shown, () -> key + " " + flag + " does not say whether it is secret");
             ALL.add(setting);
             return setting;
         }

@@ -2,6 +2,7 @@ package dev.stator.server.config;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The values that flags and the configuration file give to settings. It is immutable. */
 public final class Settings {
@@ -36,6 +37,14 @@ public final class Settings {
      */
     public Settings with(Setting<?> setting, String text) {
         return withValue(setting, setting.parser().ofFlag().apply(text));
+    }
+
+    /** Returns a line for each setting that was given, as its declaration allows to show it. */
+    public String withoutSecrets() {
+        return given.entrySet().stream()
+                .map(each -> each.getKey().lineOf(each.getValue()) + "\n")
+                .sorted()
+                .collect(Collectors.joining());
     }
 
     Settings withValue(Setting<?> setting, Object value) {

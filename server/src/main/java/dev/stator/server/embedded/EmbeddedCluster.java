@@ -5,6 +5,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.availability.Diagnostics;
 import dev.stator.server.availability.Watch;
 import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
@@ -133,16 +134,7 @@ public final class EmbeddedCluster implements RunningServer {
             this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
             nodes.start();
             this.health = watchHealth(cluster, routers);
-            this.metrics =
-                    settings.has(Setting.METRICS)
-                            ? Optional.of(
-                                    ProcessMetrics.listen(
-                                            settings.get(Setting.METRICS).orElseThrow(),
-                                            http,
-                                            health,
-                                            List.copyOf(zones.lost().keySet()),
-                                            this::addMetrics))
-                            : Optional.empty();
+            this.metrics = tellMetrics();
             routers.awaitReadiness();
             nodes.awaitLevel();
             health.start();
@@ -153,6 +145,15 @@ public final class EmbeddedCluster implements RunningServer {
             close();
             throw e;
         }
+    }
+
+    private Optional<MetricsEndpoint> tellMetrics() throws StartException {
+        ProcessMetrics own =
+                new ProcessMetrics(
+                        http, health, List.copyOf(zones.lost().keySet()), this::addMetrics);
+        watch.diagnoseBy(new Diagnostics(settings, own::gather));
+        Optional<Endpoint> endpoint = settings.get(Setting.METRICS);
+        return endpoint.isPresent() ? Optional.of(own.listen(endpoint.get())) : Optional.empty();
     }
 
     private void sendOfRouter(Envelope envelope) {

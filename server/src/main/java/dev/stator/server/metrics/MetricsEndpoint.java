@@ -4,7 +4,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.stator.server.config.HostNames;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Answers GET /metrics, at an address where nothing else is answered: the API's port goes on
  * answering as the service does. Each request has a virtual thread, so a slow client holds up no
- * other; the metrics are collected for one at a time.
+ * other.
  */
 public final class MetricsEndpoint implements AutoCloseable {
     private static final String PATH = "/metrics";
@@ -33,7 +32,6 @@ public final class MetricsEndpoint implements AutoCloseable {
 
     private final HttpServer server;
     private final Supplier<Scrape> metrics;
-    private final PrometheusTextFormatWriter format = PrometheusTextFormatWriter.create();
 
     private MetricsEndpoint(HttpServer server, Supplier<Scrape> metrics) {
         this.server = server;
@@ -75,14 +73,12 @@ public final class MetricsEndpoint implements AutoCloseable {
                 exchange.sendResponseHeaders(NOT_FOUND, NO_BODY);
                 return;
             }
-            ByteArrayOutputStream text = new ByteArrayOutputStream();
-            synchronized (this) {
-                format.write(text, metrics.get().snapshots());
-            }
-            exchange.getResponseHeaders().set("Content-Type", format.getContentType());
-            exchange.sendResponseHeaders(OK, isHead ? NO_BODY : text.size());
+            byte[] text = metrics.get().text();
+            exchange.getResponseHeaders()
+                    .set("Content-Type", PrometheusTextFormatWriter.CONTENT_TYPE);
+            exchange.sendResponseHeaders(OK, isHead ? NO_BODY : text.length);
             if (!isHead) {
-                text.writeTo(exchange.getResponseBody());
+                exchange.getResponseBody().write(text);
             }
         }
     }

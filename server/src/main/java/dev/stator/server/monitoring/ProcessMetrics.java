@@ -42,7 +42,12 @@ public final class ProcessMetrics {
     private final List<String> lostZones;
     private final Consumer<Scrape> others;
 
-    private ProcessMetrics(
+    /**
+     * @param watch supplies the current nodes, which change when a node restarts
+     * @param lostZones the zones that have no node because their directories are lost
+     * @param others adds the metrics that only some kinds of process have
+     */
+    public ProcessMetrics(
             ClientListener http,
             HealthWatch watch,
             List<String> lostZones,
@@ -54,29 +59,17 @@ public final class ProcessMetrics {
         this.others = others;
     }
 
-    /**
-     * @param watch supplies the current nodes, which change when a node restarts
-     * @param lostZones the zones that have no node because their directories are lost
-     * @param others adds the metrics that only some kinds of process have
-     */
-    public static MetricsEndpoint listen(
-            Endpoint endpoint,
-            ClientListener http,
-            HealthWatch watch,
-            List<String> lostZones,
-            Consumer<Scrape> others)
-            throws StartException {
+    public MetricsEndpoint listen(Endpoint endpoint) throws StartException {
         try {
             return MetricsEndpoint.start(
-                    endpoint.resolve(),
-                    http.access().hostsAt(endpoint),
-                    new ProcessMetrics(http, watch, lostZones, others)::gather);
+                    endpoint.resolve(), http.access().hostsAt(endpoint), this::gather);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
     }
 
-    private Scrape gather() {
+    /** Gathers for one caller at a time. */
+    public synchronized Scrape gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
         Scrape all = new Scrape();
         RequestMeter.addTo(all, http.server().meters());

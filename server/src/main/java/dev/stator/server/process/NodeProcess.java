@@ -17,6 +17,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.auth.CanaryKey;
+import dev.stator.server.availability.Diagnostics;
 import dev.stator.server.availability.Watch;
 import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
@@ -394,19 +395,20 @@ final class NodeProcess implements RunningServer {
         MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
         watch.answerMetricsBy(recorder::answer);
         watch.alarms().add(new FaultWatch(health, faults, recorder));
+        ProcessMetrics own =
+                new ProcessMetrics(
+                        server,
+                        health,
+                        List.of(),
+                        all -> {
+                            ProcessMetrics.addRoles(all, config.self());
+                            StoreMetrics.addTo(all, List.of(runtime), memory);
+                            WatchMetrics.addTo(all, watch);
+                            faults.accept(all);
+                        });
+        watch.diagnoseBy(new Diagnostics(settings, own::gather));
         if (settings.has(Setting.METRICS)) {
-            MetricsEndpoint endpoint =
-                    ProcessMetrics.listen(
-                            settings.get(Setting.METRICS).orElseThrow(),
-                            server,
-                            health,
-                            List.of(),
-                            all -> {
-                                ProcessMetrics.addRoles(all, config.self());
-                                StoreMetrics.addTo(all, List.of(runtime), memory);
-                                WatchMetrics.addTo(all, watch);
-                                faults.accept(all);
-                            });
+            MetricsEndpoint endpoint = own.listen(settings.get(Setting.METRICS).orElseThrow());
             parts.push(endpoint);
             metrics = Optional.of(endpoint);
         }

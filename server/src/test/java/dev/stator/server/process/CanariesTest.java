@@ -127,7 +127,8 @@ class CanariesTest {
                             .containsPattern("\"Name\":\"c\"[^}]*\"Leads\":0");
                     assertThat(admin("ListEvents", "{}"))
                             .contains("node 'c' withdraws: it fails its canaries from zone");
-                    assertThat(admin("ListAlarms", "{}")).contains("NodeWithdrawn", "CanaryFails");
+                    assertThat(admin("ListAlarms", "{}"))
+                            .contains("NodeWithdrawn", "CanaryFails", "CanaryBurnsFast");
                 });
     }
 

@@ -62,6 +62,10 @@ public final class ToolsCommand {
                                 "admin",
                                 new CommandLine(new AdminCommand(out, System.getenv()).spec()))
                         .addSubcommand(
+                                "support-bundle",
+                                new CommandLine(
+                                        new SupportBundleCommand(out, System.getenv()).spec()))
+                        .addSubcommand(
                                 "canary",
                                 new CommandLine(
                                         new CanaryCommand(out, err, System.getenv()).spec()))

@@ -31,6 +31,8 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case GroupCall.ListPartitions list -> PartitionListing.list(list, context);
             case GroupCall.DescribeHeat describe -> PartitionListing.heat(describe, context);
             case ScrubCall.ListScrubs list -> ScrubListing.list(list, context);
+            case WatchCall.DescribeDiagnostics describe ->
+                    DiagnosticsListing.describe(describe, context);
             case WatchCall.DescribeAvailability describe ->
                     WatchOperations.describe(describe, context);
             case WatchCall.ListAlarms list -> AlarmListing.list(list, context);

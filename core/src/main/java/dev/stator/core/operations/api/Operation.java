@@ -175,6 +175,8 @@ public enum Operation {
     LIST_EVENTS("ListEvents", OPERATORS, stator("ListEvents"), READ, NONE),
     DESCRIBE_AVAILABILITY(
             "DescribeAvailability", OPERATORS, stator("DescribeAvailability"), READ, NONE),
+    DESCRIBE_DIAGNOSTICS(
+            "DescribeDiagnostics", OPERATORS, stator("DescribeDiagnostics"), READ, NONE),
     LIST_ALARMS("ListAlarms", OPERATORS, stator("ListAlarms"), READ, NONE),
     DESCRIBE_NODE_METRICS(
             "DescribeNodeMetrics", OPERATORS, stator("DescribeNodeMetrics"), READ, NONE),
