@@ -127,6 +127,6 @@ class ClusterHealthTest {
         assertThat(admin("availability").text())
                 .contains("node beta does not answer: its counts are missing")
                 .containsPattern(
-                        "no answer from node gamma at .* so far: the others cannot reach it");
+                        "no answer from node gamma at .* so far: the others get no messages from it");
     }
 }

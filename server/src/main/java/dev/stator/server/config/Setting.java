@@ -203,7 +203,7 @@ public final class Setting<T> {
                     .flag("--allowed-hosts")
                     .notSecret()
                     .help(
-                            "Accept requests only for local host names and these, such as the name of a proxy. *.example.com allows every subdomain, and * every name.")
+                            "Answer browsers, and serve the console and the metrics, only under local host names and these, such as the name of a proxy. *.example.com allows every subdomain, and * every name.")
                     .orElse(
                             HostNames.NONE,
                             "local names on a loopback address without credentials, otherwise every name");

@@ -102,7 +102,7 @@ final class ApiFrontDoor {
     void handle(Exchange exchange, HttpRequest request, Body body) {
         HttpMethod method = request.method();
         RequestTarget target = RequestTarget.of(request);
-        if (!exchange.acceptsHost(target)) {
+        if (mayComeFromPage(exchange, method, target) && !exchange.acceptsHost(target)) {
             refuseHost(exchange, method);
             return;
         }
@@ -133,6 +133,18 @@ final class ApiFrontDoor {
             }
         }
         exchange.respond(HttpResponses.unknown(exchange));
+    }
+
+    /**
+     * A browser sends an Origin with every POST, and a probe tells a page nothing. So SDKs, tools
+     * and load balancers may call the server by any name.
+     */
+    private static boolean mayComeFromPage(
+            Exchange exchange, HttpMethod method, RequestTarget target) {
+        return exchange.origin() != null
+                || !(method.equals(HttpMethod.POST)
+                        || target.isRoot()
+                        || target.pathAndQuery().equals(READY));
     }
 
     /** An SDK shows the reason only if it comes as an error of the API. */

@@ -96,10 +96,28 @@ class AllowedHostsTest {
                 "a.internal.test"
             })
     void otherNamesAreRefusedWithTheKey(String host) throws IOException {
-        assertThat(answersUnder("Host: " + host + "\r\n"))
+        assertThat(answersUnder("Host: " + host + "\r\nOrigin: http://" + host + "\r\n"))
                 .allMatch(answer -> answer.text().contains("'allowedHosts'"))
                 .map(RawClient.Response::status)
                 .containsExactly(400, 400, 403, 403);
+    }
+
+    @Test
+    void programsAndProbesMayUseAnyName() throws IOException {
+        assertThat(answersUnder("Host: other.test\r\n"))
+                .map(RawClient.Response::status)
+                .containsExactly(200, 200, 403, 403);
+        try (RawClient probe = new RawClient(server.httpAddress(), 0)) {
+            for (String path : List.of("/", "/ready")) {
+                assertThat(
+                                probe.exchange(
+                                                "GET "
+                                                        + path
+                                                        + " HTTP/1.1\r\nHost: other.test\r\n\r\n")
+                                        .status())
+                        .isEqualTo(200);
+            }
+        }
     }
 
     @ParameterizedTest

@@ -185,7 +185,7 @@ public final class AvailabilityTable {
                         case "DIED" -> ": it was killed, or its machine failed";
                         case "FROZEN" -> ": it was frozen";
                         case "NOT_READY" -> ": it was not ready";
-                        case "UNHEARD" -> " so far: the others cannot reach it";
+                        case "UNHEARD" -> " so far: the others get no messages from it";
                         default -> "";
                     };
             double seconds = silence.to().doubleValue() - silence.from().doubleValue();
