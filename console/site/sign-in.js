@@ -15,14 +15,15 @@ export function SignIn({ refusal }) {
   const [secret, setSecret] = useState('');
   const [token, setToken] = useState('');
   const action = useAction();
+  const readOnly = action.busy;
   const submit = () => action.run(() => enter({ id: id.trim(), secret, token: token.trim() }));
   return html`<main class="sign-in">
     <form class="card" onSubmit=${onSubmit(submit)}>
       <h1 class="brand"><img src="/console/icon.svg" alt="" />Stator</h1>
       <p class="muted">Sign in with an access key. The secret stays in this tab: only signatures are sent.</p>
-      ${field('Access key ID', input(id, setId, { required: true, autofocus: true, autocomplete: 'username' }))}
-      ${field('Secret access key', input(secret, setSecret, { required: true, type: 'password', autocomplete: 'current-password' }))}
-      ${field('Session token, of a temporary key only', input(token, setToken, { type: 'password' }))}
+      ${field('Access key ID', input(id, setId, { readOnly, required: true, autofocus: true, autocomplete: 'username' }))}
+      ${field('Secret access key', input(secret, setSecret, { readOnly, required: true, type: 'password', autocomplete: 'current-password' }))}
+      ${field('Session token, of a temporary key only', input(token, setToken, { readOnly, type: 'password' }))}
       ${!isSecureContext && notice('This connection is not encrypted. Whoever can change its traffic can take the key.', 'warn')}
       ${failure(action.error ?? refusal)}
       <button class="primary" aria-busy=${action.busy}>Sign in</button>

@@ -57,3 +57,19 @@ export const intercept = (operation, handle) =>
 
 export const refuse = (route, message) =>
   route.fulfill({ status: 400, json: { __type: 'ValidationException', message } });
+
+/** Holds the next call of an operation. `held` gives its route. Later calls pass. */
+export async function holdNext(operation) {
+  let hold;
+  const held = new Promise((resolve) => (hold = resolve));
+  let calls = 0;
+  await intercept(operation, (route) => (calls++ === 0 ? hold(route) : route.fallback()));
+  return { held };
+}
+
+/** Lets a held call pass, and waits until the page has acted on the answer. */
+export async function release(route) {
+  await route.continue();
+  await (await route.request().response()).finished();
+  await page.evaluate(() => fetch('/console/settings.json').then(() => new Promise(requestAnimationFrame)));
+}

@@ -32,7 +32,7 @@ async function listBackups(TableName, signal) {
 
 /**
  * Asks for the name of a new backup or table.
- * @param {{title: string, label: string, verb: string, suggested: string, more?: View, act: (name: string) => Promise<unknown>, onClose: () => void}} props
+ * @param {{title: string, label: string, verb: string, suggested: string, more?: View, act: (name: string, left: AbortSignal) => Promise<unknown>, onClose: () => void}} props
  */
 export function NameDialog({ title, label, verb, suggested, more, act, onClose }) {
   const [name, setName] = useState(suggested);
@@ -40,13 +40,13 @@ export function NameDialog({ title, label, verb, suggested, more, act, onClose }
     title,
     content: [field(label, input(name, setName, NAME_RULE)), more],
     verb,
-    act: () => act(name),
+    act: (left) => act(name, left),
     onClose,
   });
 }
 
-/** @param {string} name */
-export const openTable = (name) => () => go(`#/tables/${name}`);
+/** @param {string} name @param {AbortSignal} left */
+export const openTable = (name, left) => () => left.aborted || go(`#/tables/${name}`);
 
 /** @param {{table?: string}} props */
 export function BackupList({ table }) {
@@ -60,8 +60,8 @@ export function BackupList({ table }) {
     setAsked(h(NameDialog, { title: 'Create backup', label: 'Backup name', verb: 'Create', suggested, act, onClose }));
   };
   const restore = (/** @type {BackupSummary} */ { BackupArn, BackupName, TableName }) => {
-    const act = (/** @type {string} */ name) =>
-      call('RestoreTableFromBackup', { BackupArn, TargetTableName: name }).then(openTable(name));
+    const act = (/** @type {string} */ name, /** @type {AbortSignal} */ left) =>
+      call('RestoreTableFromBackup', { BackupArn, TargetTableName: name }).then(openTable(name, left));
     setAsked(
       h(NameDialog, {
         title: `Restore ${BackupName}`,
@@ -92,7 +92,7 @@ export function BackupList({ table }) {
     },
     { title: 'Type', cell: (backup) => words(backup.BackupType) },
     { title: 'Created', cell: (backup) => time(backup.BackupCreationDateTime) },
-    { title: 'Size', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },
+    { title: 'Size (lagging estimate)', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },
     {
       title: 'Actions',
       kind: 'actions',

@@ -5,7 +5,7 @@ import { field, input } from '../ui/parts.js';
 
 /**
  * Asks for the name of a table or an index before something that cannot be undone.
- * @param {{verb: string, name: string, warning: View, act: () => Promise<unknown>, onClose: () => void}} props
+ * @param {{verb: string, name: string, warning: View, act: (left: AbortSignal) => Promise<unknown>, onClose: () => void}} props
  */
 export function ConfirmByName({ verb, name, warning, act, onClose }) {
   const [typed, setTyped] = useState('');

@@ -92,7 +92,7 @@ export function CreateTable({ onClose }) {
   const [pending, setPending] = useState(/** @type {Setting<any>[] | undefined} */ (undefined));
   const form = formOf(draft, setDraft);
   const valueOf = (/** @type {Setting<any>} */ setting) => draft.values[SETTINGS.indexOf(setting)];
-  const create = async () => {
+  const create = async (/** @type {AbortSignal} */ left) => {
     if (!pending) {
       await call('CreateTable', requestOf(draft));
     }
@@ -105,7 +105,7 @@ export function CreateTable({ onClose }) {
         throw error;
       }
     }
-    go(`#/tables/${draft.name}`);
+    return left.aborted || go(`#/tables/${draft.name}`);
   };
   const sections = (pending ?? SETTINGS).map((setting) => {
     const change = (/** @type {unknown} */ value) =>

@@ -48,7 +48,8 @@ function Removal({ table, onChange }) {
   };
   const askToDelete = () => {
     const warning = html`This deletes <strong>${name}</strong> with all its items and indexes.`;
-    const act = () => call('DeleteTable', { TableName: name }).then(() => go('#/tables'));
+    const act = (/** @type {AbortSignal} */ left) =>
+      call('DeleteTable', { TableName: name }).then(() => left.aborted || go('#/tables'));
     setAsked(h(ConfirmByName, { verb: 'Delete table', name, warning, act, onClose }));
   };
   return html`<div class="padded">

@@ -37,14 +37,12 @@ function whyEmpty({ next, read, place: { search, after } }) {
 
 /** @param {{table: Table, rows: Item[], onDone: (message: string) => void, onClose: () => void}} props */
 function DeleteItems({ table, rows, onDone, onClose }) {
-  const abort = useRef(new AbortController());
-  useEffect(() => () => abort.current.abort(), []);
   const all = counted(rows.length, 'item');
-  const act = async () => {
+  const act = async (/** @type {AbortSignal} */ signal) => {
     const keys = rows.map((row) => pick(row, keyNames(table.KeySchema)));
     let deleted = 0;
     try {
-      await deleteAll(table, keys, { signal: abort.current.signal, onProgress: (items) => (deleted = items) });
+      await deleteAll(table, keys, { signal, onProgress: (items) => (deleted = items) });
     } catch (error) {
       onDone('');
       const cause = error instanceof Error ? error.message : error;

@@ -50,9 +50,10 @@ function explained(statement, error) {
  * Only a SELECT has further pages, so no write is repeated.
  * @param {string} statement
  * @param {string[]} tokens with which the pages begin, from the second to the wanted one
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Result>}
  */
-async function execute(statement, tokens) {
+async function execute(statement, tokens, signal) {
   /** @type {Result} */
   const result = { statement, tokens, items: [], keys: [], next: tokens.at(-1), units: 0 };
   let calls = 0;
@@ -62,7 +63,7 @@ async function execute(statement, tokens) {
     result.items.push(...(page.Items ?? []));
     result.next = page.NextToken;
     result.units += page.ConsumedCapacity?.CapacityUnits ?? 0;
-  } while (result.next && result.items.length < PAGE_ITEMS && ++calls < CALLS_PER_PAGE_MAX);
+  } while (result.next && result.items.length < PAGE_ITEMS && ++calls < CALLS_PER_PAGE_MAX && !signal?.aborted);
   return result.items.length > 0 ? { ...result, keys: await keysIn(statement, result.items[0]) } : result;
 }
 
@@ -75,6 +76,26 @@ async function keysIn(statement, item) {
   const name = /\bfrom\s+(?:"([\w.-]+)"|(\w+))/i.exec(statement);
   const described = name && (await call('DescribeTable', { TableName: name[1] ?? name[2] }).catch(() => null));
   return keyNames(described?.Table.KeySchema ?? []).filter((key) => Object.hasOwn(item, key));
+}
+
+/**
+ * Executes a statement, and enters it in the history.
+ * @type {typeof execute}
+ */
+async function executeAndRemember(statement, tokens, signal) {
+  let hasFailed = true;
+  try {
+    const result = await execute(statement, tokens, signal);
+    hasFailed = false;
+    return result;
+  } catch (error) {
+    throw explained(statement, error);
+  } finally {
+    if (tokens.length === 0 && statement.length <= STATEMENT_CHARACTERS_MAX) {
+      remember(statement, hasFailed);
+      draft.isEdited &&= draft.text !== statement;
+    }
+  }
 }
 
 /** @param {{result: Result, turn: (tokens: string[]) => void}} props */
@@ -93,6 +114,23 @@ function Outcome({ result: { statement, tokens, items, keys, next, units }, turn
     )}
     ${opened && itemViewer('Item', [['DynamoDB JSON', opened]], () => setOpened(undefined))}
   </section>`;
+}
+
+/** Runs a statement that is not in the address. The editor may hold another by its end, so the view names it. */
+function useWrite() {
+  const action = useAction();
+  const [last, setLast] = useState(/** @type {{statement: string, result?: Result} | undefined} */ (undefined));
+  const start = (/** @type {string} */ statement) =>
+    action.run(async () => {
+      setLast({ statement });
+      setLast({ statement, result: await executeAndRemember(statement, []) });
+    });
+  const view = last && [
+    html`<p class="muted">${action.busy ? 'Still running' : 'Last run'}: <code>${visible(last.statement)}</code></p>`,
+    failure(action.error),
+    last.result && h(Outcome, { result: last.result, turn: () => {} }),
+  ];
+  return { start, view, busy: action.busy, clearIfEnded: () => action.busy || setLast(undefined) };
 }
 
 /** @param {{onChoose: (statement: string) => void}} props */
@@ -126,41 +164,32 @@ export default function PartiQL({ path: [table] }) {
   const { hash, parameters, memory } = useAddress();
   const [, redraw] = useState({});
   const [result, setResult] = useState(/** @type {Result | undefined} */ (undefined));
-  const action = useAction();
+  const reading = useAction();
+  const writing = useWrite();
   const write = (/** @type {string} */ text, isEdited = false) =>
     redraw({ ...Object.assign(draft, { text, isEdited }) });
   const asked = parameters.get('statement') ?? '';
   const offered = asked || (table ? `SELECT * FROM "${table}"` : '');
   const path = hash.split('?')[0];
-  const run = (/** @type {string} */ statement, /** @type {string[]} */ tokens) =>
-    action.run(async () => {
-      setResult((last) => (last?.statement === statement && isSelect(statement) ? last : undefined));
-      let hasFailed = true;
-      try {
-        setResult(await execute(statement, tokens));
-        hasFailed = false;
-      } catch (error) {
-        throw explained(statement, error);
-      } finally {
-        if (tokens.length === 0 && statement.length <= STATEMENT_CHARACTERS_MAX) {
-          remember(statement, hasFailed);
-          draft.isEdited &&= draft.text !== statement;
-        }
-      }
-    });
   // An address runs only a SELECT, so that neither a link nor a reload writes.
   useLayoutEffect(() => {
     if (offered && !isUnsaved()) {
       write(offered);
     }
-    if (isSelect(asked)) {
-      run(asked, memory ?? []);
-    }
+    setResult((last) => (last?.statement === asked ? last : undefined));
+    reading.replace(async (signal) => {
+      if (isSelect(asked)) {
+        writing.clearIfEnded();
+        const found = await executeAndRemember(asked, memory ?? [], signal);
+        setResult((last) => (signal.aborted ? last : found));
+      }
+    });
   }, [asked, memory]);
   const submit = () =>
-    isSelect(draft.text) && draft.text.length <= STATEMENT_CHARACTERS_MAX
+    writing.busy ||
+    (isSelect(draft.text) && draft.text.length <= STATEMENT_CHARACTERS_MAX
       ? go(addressOf(path, { statement: draft.text }), [])
-      : (write(draft.text, true), go(path), run(draft.text, []));
+      : (write(draft.text, true), go(path), writing.start(draft.text)));
   const choose = async (/** @type {string} */ statement) => {
     if (!isUnsaved() || (await ask(DISCARD_STATEMENT))) {
       write(statement);
@@ -174,13 +203,14 @@ export default function PartiQL({ path: [table] }) {
       ${editor({ label: 'Statement', language: 'partiql', text: draft.text, onChange })}
       ${hint(html`Ctrl-Enter runs it. Example: <code>SELECT * FROM "music" WHERE artist = 'Acme'</code>`)}
       <div class="row">
-        <button class="primary" aria-busy=${action.busy} disabled=${!draft.text.trim()}>Run</button>
+        <button class="primary" aria-busy=${reading.busy || writing.busy} aria-disabled=${writing.busy} disabled=${!draft.text.trim()}>Run</button>
         ${table && button('Scan table', () => choose(`SELECT * FROM "${table}"`))}
         <span class="grow"></span>
         ${h(CopyAsCode, { operation: 'ExecuteStatement', request: () => ({ Statement: draft.text }) })}
       </div>
     </form>
-    ${failure(action.error)} ${result && h(Outcome, { result, turn: (tokens) => action.busy || go(hash, tokens) })}
+    ${writing.view} ${failure(reading.error)}
+    ${result && h(Outcome, { result, turn: (tokens) => reading.busy || go(hash, tokens) })}
     ${h(History, { onChoose: choose })}
   `;
 }

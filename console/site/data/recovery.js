@@ -22,9 +22,9 @@ function Restore({ table, onClose }) {
       'Date and time in your time zone (empty for the latest)',
       input(moment, setMoment, { type: 'datetime-local', step: 1 }),
     ),
-    act: (name) =>
+    act: (name, left) =>
       call('RestoreTableToPointInTime', { SourceTableName: table, TargetTableName: name, ...when }).then(
-        openTable(name),
+        openTable(name, left),
       ),
     onClose,
   });

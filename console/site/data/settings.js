@@ -17,6 +17,7 @@ import { CAPACITY, updateTable, WARM_THROUGHPUT, whenActive } from './capacity.j
  * @property {(value: D, onChange: (value: D) => void, subject?: Subject) => View} fields without a subject at creation
  * @property {(value: D) => object} [members] of CreateTable; without them, it is written once the table is active
  * @property {(subject: Subject, value: D, opened: D) => Promise<unknown>} write can be retried after a failure
+ * @property {(present: D, known: D[]) => D} [ownPart] leaves out what others have added, which a retry must not remove
  */
 
 const TAGS_MAX = 50;
@@ -187,6 +188,7 @@ const TAGS = {
     ),
   ],
   members: (Tags) => (Tags.length > 0 ? { Tags } : {}),
+  ownPart: (present, known) => present.filter((tag) => known.flat().some(({ Key }) => Key === tag.Key)),
   async write({ table: { TableArn: ResourceArn } }, tags, opened) {
     if (new Set(tags.map(({ Key }) => Key)).size < tags.length) {
       throw new Error('Two tags have the same key.');

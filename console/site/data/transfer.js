@@ -112,7 +112,7 @@ function Import({ table }) {
   return html`<div class="padded">
     <p class="muted">CSV, TSV, JSON, JSON Lines or Ion of up to ${CONVERTED_MIB_MAX} MiB, read as <code>stator import</code> reads it. You see the items before anything is written.</p>
     <div class="fields">
-      ${field('File', html`<input type="file" onChange=${choose} />`)} ${field('Attribute types (optional)', typesField)}
+      ${field('File', html`<input type="file" disabled=${transfer.busy} onChange=${choose} />`)} ${field('Attribute types (optional)', typesField)}
       ${field('Encoding', select(Encoding, setEncoding, ENCODINGS))}
       ${checkbox('Decimal comma', DecimalComma, setDecimalComma)}
     </div>

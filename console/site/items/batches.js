@@ -21,15 +21,16 @@ const PASSING_ERRORS = [
   'InternalServerError',
 ];
 
-/** @param {number} tries */
-const backOff = (tries) => pause(Math.min(3_000, 50 * 2 ** tries));
+/** @param {number} tries @param {AbortSignal} signal */
+const backOff = (tries, signal) => pause(Math.min(3_000, 50 * 2 ** tries), signal);
 
 /**
- * Retries a call that was throttled or found the cluster busy.
+ * Retries a call that was throttled or found the cluster busy. Returns nothing if it is stopped before a retry.
  * @template T
  * @param {() => Promise<T>} attempt
+ * @param {AbortSignal} signal
  */
-export async function patiently(attempt) {
+export async function patiently(attempt, signal) {
   for (let tries = 1; ; tries++) {
     try {
       return await attempt();
@@ -37,7 +38,10 @@ export async function patiently(attempt) {
       if (tries === TRIES_MAX || !PASSING_ERRORS.some((type) => isError(error, type))) {
         throw error;
       }
-      await backOff(tries);
+      await backOff(tries, signal);
+      if (signal.aborted) {
+        return undefined;
+      }
     }
   }
 }
@@ -57,10 +61,11 @@ export async function writeAll({ TableName }, requests, { signal, onProgress }) 
       let open = requests.slice(next, (next += BATCH_ITEMS));
       let triesInVain = 0;
       while (open.length > 0 && !signal.aborted) {
-        const { UnprocessedItems = {} } = await patiently(() =>
-          call('BatchWriteItem', { RequestItems: { [TableName]: open } }),
-        );
-        const left = Object.values(UnprocessedItems).flat();
+        const answer = await patiently(() => call('BatchWriteItem', { RequestItems: { [TableName]: open } }), signal);
+        if (!answer) {
+          return;
+        }
+        const left = Object.values(answer.UnprocessedItems ?? {}).flat();
         onProgress((written += open.length - left.length));
         triesInVain = left.length < open.length ? 0 : triesInVain + 1;
         if (triesInVain === UNPROCESSED_TRIES_MAX) {
@@ -69,7 +74,7 @@ export async function writeAll({ TableName }, requests, { signal, onProgress }) 
           );
         }
         open = left;
-        await (left.length > 0 && backOff(triesInVain));
+        await (left.length > 0 && backOff(triesInVain, signal));
       }
     }
   };
@@ -96,32 +101,34 @@ export const deleteAll = (table, keys, control) =>
 export async function emptyTable(table, { signal, onProgress }) {
   const names = Object.fromEntries(keyNames(table.KeySchema).map((name, i) => [`#key${i}`, name]));
   const scan = (/** @type {number} */ Limit, /** @type {Item | undefined} */ ExclusiveStartKey) =>
-    patiently(() =>
-      call('Scan', {
-        TableName: table.TableName,
-        ConsistentRead: true,
-        ProjectionExpression: Object.keys(names).join(', '),
-        ExpressionAttributeNames: names,
-        Limit,
-        ExclusiveStartKey,
-      }),
+    patiently(
+      () =>
+        call('Scan', {
+          TableName: table.TableName,
+          ConsistentRead: true,
+          ProjectionExpression: Object.keys(names).join(', '),
+          ExpressionAttributeNames: names,
+          Limit,
+          ExclusiveStartKey,
+        }),
+      signal,
     );
   let deleted = 0;
   /** @type {Item | undefined} */
   let start;
   do {
-    const { Items = [], LastEvaluatedKey } = await scan(KEYS_PER_SCAN, start);
+    const { Items = [], LastEvaluatedKey } = (await scan(KEYS_PER_SCAN, start)) ?? {};
     const before = deleted;
     deleted += await deleteAll(table, Items, { signal, onProgress: (items) => onProgress(before + items) });
     start = LastEvaluatedKey;
   } while (start && !signal.aborted);
   start = undefined;
   do {
-    const { Items = [], LastEvaluatedKey } = await scan(1, start);
-    if (Items.length > 0) {
+    const page = await scan(1, start);
+    if (!page || page.Items?.length) {
       return { deleted, isEmpty: false };
     }
-    start = LastEvaluatedKey;
+    start = page.LastEvaluatedKey;
   } while (start);
   return { deleted, isEmpty: true };
 }

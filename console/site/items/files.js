@@ -72,7 +72,7 @@ export async function exportTable(table, format, { signal, onProgress }) {
   let start;
   do {
     const request = { TableName: table.TableName, ConsistentRead: true, ExclusiveStartKey: start };
-    const { Items = [], LastEvaluatedKey } = await patiently(() => call('Scan', request));
+    const { Items = [], LastEvaluatedKey } = (await patiently(() => call('Scan', request), signal)) ?? {};
     pages.push(new Blob(Items.map((Item) => `${JSON.stringify({ Item })}\n`)));
     if (signal.aborted) {
       throw new Error('The export was stopped. No file was saved.');

@@ -138,13 +138,13 @@ export function ItemDialog({ table, stored, onDone, onClose }) {
   const [deletes, setDeletes] = useState(false);
   const conversion = useAction();
   const convert = (/** @type {Notation} */ notation) =>
-    conversion.run(async () => {
+    conversion.replace(async (signal) => {
       const item = await recognize(table, draft);
       if (notation === 'plain' && !fitsPlainJson({ M: item })) {
         throw new Error('Plain JSON has no sets and no binary values, and this item has one.');
       }
       const converted = { ...written(item, keys, notation), unedited: written(original, keys, notation).text };
-      setDraft((last) => (last.text === draft.text ? converted : last));
+      setDraft((last) => (last.text === draft.text && !signal.aborted ? converted : last));
     });
   const save = async () => {
     const item = await recognize(table, draft);

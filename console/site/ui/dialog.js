@@ -1,6 +1,6 @@
-import { h } from 'preact';
+import { h, render } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { ask, DISCARD, isAsking, useGuard } from './edits.js';
+import { ask, DISCARD, isAsking, settle, useGuard } from './edits.js';
 import { useAction } from './hooks.js';
 import { html } from './html.js';
 import { button, failure, onSubmit } from './parts.js';
@@ -10,7 +10,8 @@ import { button, failure, onSubmit } from './parts.js';
  * @property {string} title
  * @property {View} content
  * @property {string} [verb] names the button that acts; without it the dialog only shows
- * @property {() => Promise<unknown>} [act] the dialog closes after it, or shows its error
+ * @property {(left: AbortSignal) => Promise<unknown>} [act] the dialog closes after it, or shows its error. Once the
+ *   user has left the dialog, it must not change the address
  * @property {() => void} onClose
  * @property {boolean} [isEdited] whether closing would lose something; by default, whether a field has changed
  * @property {boolean} [isDangerous]
@@ -18,6 +19,14 @@ import { button, failure, onSubmit } from './parts.js';
  * @property {boolean} [isWide]
  * @property {View} [more] other buttons
  */
+
+/** @type {import('./edits.js').Question} */
+const LEAVE_RUNNING = {
+  title: 'Leave before the server has answered?',
+  text: 'What has been sent may still take effect. If it fails, this tab shows the error.',
+  stay: 'Wait',
+  leave: 'Leave',
+};
 
 /** @param {HTMLDialogElement | null} element */
 const entries = (element) =>
@@ -33,14 +42,55 @@ const entries = (element) =>
  */
 const reveal = ({ target }) => target.closest('details')?.setAttribute('open', '');
 
+/**
+ * Shows the error of a dialog that the user has left, on whichever page, until it is dismissed.
+ * @param {string} title
+ * @param {unknown} error
+ */
+function reportLate(title, error) {
+  const all = document.querySelector('.late') ?? document.body.appendChild(document.createElement('div'));
+  all.className = 'late';
+  const element = all.appendChild(document.createElement('div'));
+  render(
+    html`<div class="card padded">
+      <strong>${title}: not completed</strong>${failure(error)}${button('Dismiss', () => element.remove())}
+    </div>`,
+    element,
+  );
+}
+
+/**
+ * @param {{title: string, act: (left: AbortSignal) => Promise<unknown>, close: () => void}} work
+ * @param {AbortSignal} left
+ */
+async function carryOut({ title, act, close }, left) {
+  try {
+    await act(left);
+  } catch (error) {
+    if (left.aborted) {
+      return reportLate(title, error);
+    }
+    settle(LEAVE_RUNNING, false);
+    throw error;
+  }
+  if (!left.aborted) {
+    settle(LEAVE_RUNNING, true);
+    close();
+  }
+}
+
 /** @param {DialogProps} props */
 function Dialog({ title, content, verb, act, onClose, isEdited, isDangerous, isIncomplete, isWide, more }) {
   const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const atFirst = useRef('');
   const isClosed = useRef(false);
+  const left = useRef(new AbortController());
+  const focused = useRef(/** @type {HTMLElement | null} */ (null));
   const action = useAction();
-  const isUnsaved = () => !isClosed.current && (isEdited ?? entries(element.current) !== atFirst.current);
-  useGuard({ isUnsaved, scope: 'dialog', question: DISCARD });
+  const question = action.busy ? LEAVE_RUNNING : DISCARD;
+  const isUnsaved = () =>
+    !isClosed.current && (action.busy || (isEdited ?? entries(element.current) !== atFirst.current));
+  useGuard({ isUnsaved, scope: 'dialog', question });
   const close = () => {
     if (element.current && !isClosed.current) {
       isClosed.current = true;
@@ -49,7 +99,7 @@ function Dialog({ title, content, verb, act, onClose, isEdited, isDangerous, isI
     }
   };
   const leave = useRef(() => {});
-  leave.current = () => (isUnsaved() ? ask(DISCARD).then((discards) => discards && close()) : close());
+  leave.current = () => (isUnsaved() ? ask(question).then((discards) => discards && close()) : close());
   useLayoutEffect(() => {
     element.current?.showModal();
     atFirst.current = entries(element.current);
@@ -61,20 +111,28 @@ function Dialog({ title, content, verb, act, onClose, isEdited, isDangerous, isI
       }
     };
     addEventListener('keydown', onKey, true);
-    return () => removeEventListener('keydown', onKey, true);
+    return () => (removeEventListener('keydown', onKey, true), left.current.abort());
   }, []);
+  useLayoutEffect(() => void (action.busy || focused.current?.focus()), [action.busy]);
   // The browser has closed it, as a phone's Back does.
   const reopen = () => isClosed.current || (element.current?.showModal(), leave.current());
-  const submit = () => action.run(() => act?.().then(close));
+  const submit = () =>
+    act &&
+    action.run(async () => {
+      // The fields are inert meanwhile: what was typed into them would not be saved.
+      focused.current = /** @type {HTMLElement | null} */ (document.activeElement);
+      /** @type {HTMLElement | null | undefined} */ (element.current?.querySelector('[type=submit]'))?.focus();
+      await carryOut({ title, act, close }, left.current.signal);
+    });
   return html`<dialog ref=${element} class=${isWide ? 'wide' : ''} aria-label=${title} onClose=${reopen}>
     <form onSubmit=${onSubmit(submit)} onInvalidCapture=${reveal}>
       <h2>${title}</h2>
-      ${content}
+      <div class="contents" inert=${action.busy}>${content}</div>
       <footer>
         ${failure(action.error)}
         <div class="row">
-          ${more}<span class="grow"></span>${button(verb ? 'Cancel' : 'Close', () => leave.current())}
-          ${verb && html`<button class=${isDangerous ? 'danger' : 'primary'} disabled=${isIncomplete} aria-busy=${action.busy}>${verb}</button>`}
+          <span class="contents" inert=${action.busy}>${more}</span><span class="grow"></span>${button(verb ? 'Cancel' : 'Close', () => leave.current())}
+          ${verb && html`<button type="submit" class=${isDangerous ? 'danger' : 'primary'} disabled=${isIncomplete} aria-busy=${action.busy}>${verb}</button>`}
         </div>
       </footer>
     </form>

@@ -24,6 +24,8 @@ export const DISCARD = {
 const edits = new Set();
 /** @type {Promise<boolean> | undefined} */
 let openQuestion;
+/** @type {{question: Question, answer: (leaves: boolean) => void} | undefined} */
+let asked;
 
 addEventListener('beforeunload', (event) => [...edits].some((edit) => edit.isUnsaved()) && event.preventDefault());
 
@@ -43,24 +45,43 @@ export function guard(edit) {
 export function useGuard(edit) {
   const latest = useRef(edit);
   latest.current = edit;
-  useLayoutEffect(() => guard({ ...edit, isUnsaved: () => latest.current.isUnsaved() }), []);
+  useLayoutEffect(
+    () =>
+      guard({
+        scope: edit.scope,
+        isUnsaved: () => latest.current.isUnsaved(),
+        get question() {
+          return latest.current.question;
+        },
+      }),
+    [],
+  );
 }
 
 export const isAsking = () => openQuestion !== undefined;
 
 /**
+ * Answers a question that events have overtaken, if it is open.
+ * @param {Question} question
+ * @param {boolean} leaves
+ */
+export const settle = (question, leaves) => asked?.question === question && asked.answer(leaves);
+
+/**
  * Returns whether the user chooses to leave. Escape stays.
  * @param {Question} question
  */
-export function ask({ title, text, stay, leave }) {
+export function ask(question) {
+  const { title, text, stay, leave } = question;
   openQuestion ??= new Promise((resolve) => {
     const element = document.body.appendChild(document.createElement('dialog'));
     const answer = (/** @type {boolean} */ leaves) => {
       element.close();
       element.remove();
-      openQuestion = undefined;
+      openQuestion = asked = undefined;
       resolve(leaves);
     };
+    asked = { question, answer };
     element.role = 'alertdialog';
     element.ariaLabel = title;
     element.oncancel = () => answer(false);

@@ -57,28 +57,38 @@ export function useLoad(load, inputs, everyMillis) {
     : { busy, reload };
 }
 
-/** Runs what the user has asked for, one thing at a time, and keeps its error. */
+/**
+ * Runs what the user has asked for, one thing at a time, and keeps its error. While it is busy, `run` does nothing, so
+ * its controls must be disabled. `replace` is for reads: it aborts the signal of the earlier one, and drops its error.
+ */
 export function useAction() {
   const [state, setState] = useState(/** @type {{busy: boolean, error?: unknown}} */ ({ busy: false }));
-  const running = useRef(false);
-  /** @param {() => unknown} action */
-  const run = async (action) => {
-    if (running.current) {
-      return;
-    }
-    running.current = true;
+  const running = useRef(/** @type {AbortController | undefined} */ (undefined));
+  /** @param {(signal: AbortSignal) => unknown} action */
+  const replace = async (action) => {
+    running.current?.abort();
+    const { signal } = (running.current = new AbortController());
     setState({ busy: true });
+    let error;
     try {
-      await action();
-      setState({ busy: false });
-    } catch (error) {
+      await action(signal);
+    } catch (thrown) {
+      error = thrown;
+    }
+    if (!signal.aborted) {
+      running.current = undefined;
       setState({ busy: false, error });
-    } finally {
-      running.current = false;
     }
   };
-  return { ...state, run };
+  /** @param {() => unknown} action */
+  const run = async (action) => (running.current ? undefined : replace(action));
+  return { ...state, run, replace };
 }
 
-/** @param {number} millis */
-export const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
+/** @param {number} millis @param {AbortSignal} [signal] ends it early */
+export const pause = (millis, signal) =>
+  new Promise((resolve) => {
+    const end = () => (signal?.removeEventListener('abort', end), resolve(undefined));
+    signal?.addEventListener('abort', end);
+    setTimeout(end, signal?.aborted ? 0 : millis);
+  });

@@ -56,6 +56,7 @@ class ConsoleTest {
             String browser = "CHROMIUM=" + chromium;
             runs("env", endpoint, browser, "npm", "test");
             runs("env", endpoint, browser, "node", "--test", "test/tables.test.js");
+            runs("env", endpoint, browser, "node", "--test", "test/slow-calls.test.js");
             // These run the code that the console copies.
             String python = "PYTHON=" + Installed.pythonWithBoto3(directory);
             Installed.require(
