@@ -50,6 +50,7 @@ public final class Health {
     private static final List<Kind> SHORTAGES =
             List.of(Kind.NO_WHOLE_REPLICA, Kind.ONE_WHOLE_REPLICA, Kind.TWO_WHOLE_REPLICAS);
 
+    private final long answeringNodes;
     private final Set<String> unanswering = new TreeSet<>();
     private final Map<Cause, Problem> problems =
             new TreeMap<>(Comparator.comparing(Cause::kind).thenComparing(Cause::node));
@@ -79,6 +80,7 @@ public final class Health {
     }
 
     private Health(Nodes nodes) {
+        answeringNodes = nodes.nodes().stream().filter(ListedNode::isAnswering).count();
         nodes.nodes().stream()
                 .filter(node -> !node.isAnswering())
                 .forEach(node -> unanswering.add(node.name()));
@@ -227,6 +229,14 @@ public final class Health {
         return problems.values().stream().allMatch(problem -> problem.kind() == Kind.UNKNOWN)
                 ? Status.UNKNOWN
                 : Status.UNHEALTHY;
+    }
+
+    public boolean hasQuorum() {
+        return !problems.containsKey(new Cause(Kind.NO_QUORUM, ""));
+    }
+
+    public long answeringNodes() {
+        return answeringNodes;
     }
 
     public boolean isHealthy() {

@@ -3,43 +3,57 @@ package dev.stator.tools.support;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.NodeCall.ListEvents;
 import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.Nodes;
+import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.WatchCall.Alarms;
 import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.WatchCall.Availability;
 import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.model.admin.WatchCall.DescribeDiagnostics;
 import dev.stator.model.admin.WatchCall.Diagnostics;
 import dev.stator.model.admin.WatchCall.ListAlarms;
+import dev.stator.model.admin.WatchCall.MeasuredNode;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.AdminClient.Answered;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
+import dev.stator.tools.report.Health;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Fills a bundle with what a cluster tells before a deadline. Each part is asked for at all
- * endpoints at once, and the first answer counts. It makes no call that answers with keys: those
- * for partitions, heat, capacity, scrubs and jobs do.
+ * endpoints at once, and the first answer counts. Where a part is one node's view of the others,
+ * the answer with the most answering nodes counts, since an isolated node may be the fastest. It
+ * makes no call that answers with keys: those for partitions, heat, capacity, scrubs and jobs do.
  */
 public final class Collector {
     private static final int NODES_AT_ONCE = 8;
     private static final int TRIES_FOR_METRICS = 5;
     private static final int REASON_LENGTH_MAX = 300;
     private static final long DAY_SECONDS = 86_400;
+
+    /** After the first answer. A node waits 2 s for one that is silent. */
+    private static final long OTHER_VIEWS_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private interface Ask<T> {
         T of(AdminClient client) throws IOException, InterruptedException;
@@ -80,21 +94,20 @@ public final class Collector {
         List<Callable<Boolean>> parts =
                 List.of(
                         this::addAlarmsAndNodes,
-                        () -> add("health.txt", client -> client.health().forPeople()),
+                        this::addHealth,
                         () ->
                                 add(
                                         "events.txt",
                                         client -> EventLines.of(client.ask(new ListEvents()))),
                         () -> add("nodes.json", client -> client.call(new ListNodes(false)).json()),
-                        () ->
-                                add(
-                                        "reachable.json",
-                                        client -> client.call(new ListNodes(true)).json()),
+                        this::addReachable,
                         () ->
                                 add(
                                         "archive.json",
                                         client -> client.call(new DescribeArchive(false)).json()),
-                        () -> add("availability.json", client -> client.call(lastDay).json()));
+                        () ->
+                                !addWidest("availability.json", lastDay, Collector::askedFor)
+                                        .isEmpty());
         try {
             runAll(parts, parts.size());
         } finally {
@@ -122,20 +135,88 @@ public final class Collector {
         return text.isPresent();
     }
 
+    private boolean addHealth() throws IOException, InterruptedException {
+        List<Health> views = fetch("health.txt", AdminClient::health, OTHER_VIEWS_NANOS);
+        Optional<Health> best =
+                views.stream()
+                        .max(
+                                Comparator.comparing(Health::hasQuorum)
+                                        .thenComparingLong(Health::answeringNodes));
+        if (best.isPresent()) {
+            bundle.add("health.txt", best.get().forPeople());
+        }
+        return best.isPresent();
+    }
+
+    private boolean addReachable() throws IOException, InterruptedException {
+        Optional<Answered<Nodes>> best =
+                fetch(
+                                "reachable.json",
+                                client -> client.call(new ListNodes(true)),
+                                OTHER_VIEWS_NANOS)
+                        .stream()
+                        .max(
+                                Comparator.comparingLong(view ->
+                                        view.answer().nodes().stream()
+                                                .filter(ListedNode::isAnswering)
+                                                .count()));
+        if (best.isPresent()) {
+            bundle.add("reachable.json", best.get().json());
+        }
+        return best.isPresent();
+    }
+
+    private static List<AskedNode> askedFor(Availability availability) {
+        return availability.nodes().stream().map(MeasuredNode::asked).toList();
+    }
+
+    /**
+     * Adds the answer to which the most nodes have contributed, and notes the others as missing.
+     *
+     * @return the nodes that any answer names
+     */
+    private <A> Set<String> addWidest(
+            String name, OperatorCall<A> call, Function<A, List<AskedNode>> nodesOf)
+            throws IOException, InterruptedException {
+        List<Answered<A>> views = fetch(name, client -> client.call(call), OTHER_VIEWS_NANOS);
+        Set<String> all = new TreeSet<>();
+        if (views.isEmpty()) {
+            return all;
+        }
+        views.forEach(view -> nodesOf.apply(view.answer()).forEach(node -> all.add(node.name())));
+        Answered<A> best =
+                Collections.max(
+                        views,
+                        Comparator.comparingInt(
+                                view -> answering(nodesOf.apply(view.answer())).size()));
+        bundle.add(name, best.json());
+        Set<String> lacking = new TreeSet<>(all);
+        lacking.removeAll(answering(nodesOf.apply(best.answer())));
+        if (!lacking.isEmpty()) {
+            bundle.lacks(name, "it has nothing from " + String.join(", ", lacking));
+        }
+        return all;
+    }
+
+    private static Set<String> answering(List<AskedNode> nodes) {
+        return nodes.stream()
+                .filter(node -> node.answer().equals("ANSWERED"))
+                .map(AskedNode::name)
+                .collect(Collectors.toSet());
+    }
+
     /** The list of alarms needs no quorum, and names every process. */
     private boolean addAlarmsAndNodes() throws IOException, InterruptedException {
-        Optional<Answered<Alarms>> alarms =
-                fetch("alarms.json", client -> client.call(new ListAlarms()));
-        if (alarms.isEmpty()) {
+        Set<String> names = addWidest("alarms.json", new ListAlarms(), Alarms::nodes);
+        if (names.isEmpty()) {
             bundle.lacks(
                     "nodes/",
                     "no server has named the nodes, so their versions, settings and metrics are missing");
             return false;
         }
-        bundle.add("alarms.json", alarms.get().json());
         List<Callable<Boolean>> nodes = new ArrayList<>();
-        for (AskedNode node : alarms.get().answer().nodes()) {
-            nodes.add(() -> addNode(node.name()));
+        for (String name : names) {
+            nodes.add(() -> addNode(name));
         }
         runAll(nodes, NODES_AT_ONCE);
         return true;
@@ -181,35 +262,57 @@ public final class Collector {
         throw new IOException("the node has not gathered them in time");
     }
 
-    /** Returns the first answer of any endpoint. Without one, the bundle notes the reasons. */
+    /** Returns the first answer of any endpoint. */
     private <T> Optional<T> fetch(String name, Ask<T> ask) throws InterruptedException {
-        Set<String> reasons = new ConcurrentSkipListSet<>();
-        List<Callable<T>> tries = new ArrayList<>();
+        return fetch(name, ask, 0).stream().findFirst();
+    }
+
+    /**
+     * Returns the answers of the endpoints. Without any, the bundle notes the reasons.
+     *
+     * @param othersNanos how long it waits for more after the first; half of the remaining time at
+     *     most
+     */
+    private <T> List<T> fetch(String name, Ask<T> ask, long othersNanos)
+            throws InterruptedException {
+        CompletionService<T> ended = new ExecutorCompletionService<>(calls);
+        List<Future<T>> tries = new ArrayList<>();
         for (Supplier<WaitingClient> endpoint : endpoints) {
-            tries.add(() -> {
-                try (WaitingClient client = endpoint.get()) {
-                    return ask.of(new AdminClient(client));
-                } catch (IOException | RuntimeException e) {
-                    reasons.add(reasonOf(e));
-                    throw e;
-                }
-            });
+            tries.add(
+                    ended.submit(() -> {
+                        try (WaitingClient client = endpoint.get()) {
+                            return ask.of(new AdminClient(client));
+                        }
+                    }));
         }
-        try {
-            return Optional.of(
-                    calls.invokeAny(
-                            tries, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            if (e instanceof TimeoutException) {
+        List<T> answers = new ArrayList<>();
+        Set<String> reasons = new TreeSet<>();
+        long untilNanos = deadlineNanos;
+        for (int i = 0; i < tries.size(); i++) {
+            Future<T> next = ended.poll(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (next == null) {
                 reasons.add("no answer within " + timeout.toSeconds() + " s");
+                break;
             }
-            bundle.lacks(name, String.join("; ", reasons));
-            return Optional.empty();
+            if (next.state() == Future.State.FAILED) {
+                reasons.add(reasonOf(next.exceptionNow()));
+                continue;
+            }
+            if (answers.isEmpty()) {
+                long nowNanos = System.nanoTime();
+                untilNanos = nowNanos + Math.min(othersNanos, (deadlineNanos - nowNanos) / 2);
+            }
+            answers.add(next.resultNow());
         }
+        tries.forEach(each -> each.cancel(true));
+        if (answers.isEmpty()) {
+            bundle.lacks(name, String.join("; ", reasons));
+        }
+        return answers;
     }
 
     /** The further lines of a refused signature quote the request, with its session token. */
-    private static String reasonOf(Exception failure) {
+    private static String reasonOf(Throwable failure) {
         if (failure instanceof UnsupportedCallException) {
             return "the server's version or feature level lacks this call";
         }
