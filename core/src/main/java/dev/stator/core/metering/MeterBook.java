@@ -30,16 +30,31 @@ public final class MeterBook {
     private static final long WINDOW_MILLIS = WINDOW_SECONDS * 1_000L;
     private static final int WINDOWS = RECENT_SECONDS_MAX / WINDOW_SECONDS;
 
-    private record Total(Reading counts, MetricHistory history, long usedAtMillis) {}
+    /** Of the four metrics of a resource. */
+    static final int HISTORY_BYTES = 10 << 10;
+
+    private record Used<T>(T value, long atMillis) {}
 
     /** The one that was idle longest comes first. */
-    private final SequencedMap<Resource, Total> totals = new LinkedHashMap<>();
+    private final SequencedMap<Resource, Used<Reading>> totals = new LinkedHashMap<>();
+
+    /** In the same order. A small heap has places for fewer of them. */
+    private final SequencedMap<Resource, Used<MetricHistory>> histories = new LinkedHashMap<>();
+
+    private final int historiesMax;
 
     private final Reading others = new Reading(Resource.OTHERS);
     private boolean hasOthers;
 
     /** By their numbers since 1970. */
     private final NavigableMap<Long, Readings> windows = new TreeMap<>();
+
+    /**
+     * @param historyBytes bounds the histories of all resources
+     */
+    public MeterBook(long historyBytes) {
+        historiesMax = Math.clamp(historyBytes / HISTORY_BYTES, 1, Readings.RESOURCES_MAX);
+    }
 
     public void add(List<Reading> readings, long wallMillis) {
         long window = wallMillis / WINDOW_MILLIS;
@@ -50,9 +65,11 @@ public final class MeterBook {
             }
             windows.computeIfAbsent(window, _ -> new Readings()).add(reading);
             totalOf(reading.resource(), wallMillis).addCounts(reading);
-            Total total = totals.get(reading.resource());
-            if (total != null) {
-                record(reading.units(), total.history(), wallMillis / 1_000);
+            if (findsPlace(reading.resource(), histories, historiesMax, wallMillis)) {
+                Used<MetricHistory> known = histories.get(reading.resource());
+                MetricHistory history = known == null ? new MetricHistory() : known.value();
+                histories.putLast(reading.resource(), new Used<>(history, wallMillis));
+                record(reading.units(), history, wallMillis / 1_000);
             }
         }
     }
@@ -76,29 +93,38 @@ public final class MeterBook {
     }
 
     private Reading totalOf(Resource resource, long wallMillis) {
-        Total known = totals.get(resource);
-        if (resource.equals(Resource.OTHERS) || (known == null && !findsPlace(wallMillis))) {
+        if (!findsPlace(resource, totals, Readings.RESOURCES_MAX, wallMillis)) {
             hasOthers = true;
             return others;
         }
-        Reading counts = known == null ? new Reading(resource) : known.counts();
-        MetricHistory history = known == null ? new MetricHistory() : known.history();
-        totals.putLast(resource, new Total(counts, history, wallMillis));
+        Used<Reading> known = totals.get(resource);
+        Reading counts = known == null ? new Reading(resource) : known.value();
+        totals.putLast(resource, new Used<>(counts, wallMillis));
         return counts;
     }
 
-    private boolean findsPlace(long wallMillis) {
-        if (totals.size() >= Readings.RESOURCES_MAX
-                && wallMillis - totals.firstEntry().getValue().usedAtMillis() >= IDLE_MILLIS) {
-            totals.pollFirstEntry();
+    private static <T> boolean findsPlace(
+            Resource resource,
+            SequencedMap<Resource, Used<T>> places,
+            int placesMax,
+            long wallMillis) {
+        if (resource.equals(Resource.OTHERS)) {
+            return false;
         }
-        return totals.size() < Readings.RESOURCES_MAX;
+        if (places.containsKey(resource)) {
+            return true;
+        }
+        if (places.size() >= placesMax
+                && wallMillis - places.firstEntry().getValue().atMillis() >= IDLE_MILLIS) {
+            places.pollFirstEntry();
+        }
+        return places.size() < placesMax;
     }
 
     /** Returns a copy of all counts, without keys. */
     public List<Reading> totals() {
         List<Reading> copies = new ArrayList<>();
-        totals.values().forEach(total -> copies.add(copyOf(total.counts())));
+        totals.values().forEach(total -> copies.add(copyOf(total.value())));
         if (hasOthers) {
             copies.add(copyOf(others));
         }
@@ -134,10 +160,10 @@ public final class MeterBook {
     public List<MetricSeries> history(AdminRequest.DescribeTableMetrics asked, long wallMillis) {
         Resolution resolution = Resolution.reaching(asked.seconds());
         List<MetricSeries> all = new ArrayList<>();
-        totals.forEach((resource, total) -> {
+        histories.forEach((resource, history) -> {
             if (resource.accountId().equals(asked.accountId())
                     && resource.table().equals(asked.tableName())) {
-                all.addAll(total.history().sums(resolution, wallMillis / 1_000, resource.index()));
+                all.addAll(history.value().sums(resolution, wallMillis / 1_000, resource.index()));
             }
         });
         return all;
@@ -145,7 +171,7 @@ public final class MeterBook {
 
     /** Returns whether all places are taken, so that the history of a resource may be missing. */
     public boolean isFull() {
-        return totals.size() >= Readings.RESOURCES_MAX;
+        return histories.size() >= historiesMax;
     }
 
     private static boolean isAsked(Resource resource, AdminRequest.DescribeConsumption asked) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One question to every node of the cluster, each of which answers for itself. */
+/** One question to nodes of the cluster, each of which answers for itself. */
 final class NodePoll implements Question, Attempts.Owner {
     /** Twice a lease: a node that takes longer leads nothing. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -110,7 +110,23 @@ public record RouterPlace(
 
     /** Returns the nodes that get a question. The nodes of one process share a watch. */
     List<ClusterNode> askedFor(AdminRequest.ToEachNode request) {
-        boolean isShared = inOneProcess && request instanceof AdminRequest.ToEachWatch;
-        return isShared ? nodes.subList(0, 1) : nodes;
+        if (inOneProcess && request instanceof AdminRequest.ToEachWatch) {
+            return nodes.subList(0, 1);
+        }
+        if (request instanceof AdminRequest.DescribeDiagnostics asked) {
+            return only(asked.node());
+        }
+        return request instanceof AdminRequest.DescribeNodeMetrics asked
+                ? only(asked.node())
+                : nodes;
+    }
+
+    /** The router's own node answers for a name that no node has. */
+    private List<ClusterNode> only(String name) {
+        return List.of(
+                nodes.stream()
+                        .filter(node -> node.name().equals(name))
+                        .findFirst()
+                        .orElse(nodes.getFirst()));
     }
 }

@@ -137,7 +137,7 @@ public sealed interface AdminMessage extends Message {
         /** A question that the watch of each process answers. No role of a node gets it. */
         sealed interface ToEachWatch extends ToEachNode {}
 
-        /** Only the process of this name answers with its metrics. */
+        /** A process of another name answers without its metrics. */
         @Tag(value = 114, since = FeatureLevel.DIAGNOSTICS)
         record DescribeDiagnostics(String node) implements ToEachWatch {}
 
@@ -237,9 +237,7 @@ public sealed interface AdminMessage extends Message {
         record DescribeRecovery(String accountId, String tableName)
                 implements AboutRecovery, OfTable {}
 
-        /**
-         * @param periodDays zero disables point-in-time recovery
-         */
+        /** A period of zero days disables point-in-time recovery. */
         @Tag(value = 41, since = FeatureLevel.RESTORES)
         record ChangeRecovery(String accountId, String tableName, int periodDays)
                 implements AboutRecovery, OfTable {}
@@ -451,16 +449,12 @@ public sealed interface AdminMessage extends Message {
         @Tag(value = 110, since = FeatureLevel.WATCH)
         record History(Bytes encoded) implements AdminResponse {}
 
-        /**
-         * @param process empty if the node that was asked for is not of this process
-         */
+        /** The report is empty if the node that was asked for is not of this process. */
         @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
         record NodeMetrics(Optional<ProcessReport> process, List<MetricSeries> series)
                 implements AdminResponse {}
 
-        /**
-         * @param isFull whether the process counts as many tables and indexes as it can
-         */
+        /** A full process counts as many tables and indexes as it can. */
         @Tag(value = 113, since = FeatureLevel.METRIC_HISTORY)
         record TableMetrics(long uptimeSeconds, boolean isFull, List<MetricSeries> series)
                 implements AdminResponse {}

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MeterBookTest {
-    private final MeterBook book = new MeterBook();
+    private final MeterBook book = new MeterBook(Long.MAX_VALUE);
 
     private static Reading written(String table, double units) {
         Reading reading = new Reading(new Resource("1", table, ""));
@@ -76,6 +76,21 @@ class MeterBookTest {
         assertThat(book.isFull()).isTrue();
         assertThat(book.history(new AdminRequest.DescribeTableMetrics("1", "late", 900), 0))
                 .isEmpty();
+    }
+
+    @Test
+    void littleMemoryBoundsTheHistoriesAndNotTheTotals() {
+        MeterBook small = new MeterBook(2L * MeterBook.HISTORY_BYTES);
+        var ofThird = new AdminRequest.DescribeTableMetrics("1", "c", 900);
+        small.add(List.of(written("a", 1), written("b", 1), written("c", 1)), 0);
+
+        assertThat(small.isFull()).isTrue();
+        assertThat(small.totals())
+                .extracting(total -> total.resource().table())
+                .containsExactly("a", "b", "c");
+        assertThat(small.history(ofThird, 0)).isEmpty();
+        small.add(List.of(written("c", 1)), MeterBook.IDLE_MILLIS);
+        assertThat(small.history(ofThird, MeterBook.IDLE_MILLIS)).hasSize(1);
     }
 
     @Test

@@ -26,6 +26,7 @@ import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.OperatorCall;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.replication.Ballot;
@@ -73,6 +74,7 @@ class OperatorListingsTest {
     /** What each node answers in turn; the last answer stays. A node without any hangs. */
     private final Map<String, List<AdminResponse>> answers = new HashMap<>();
 
+    private final List<String> asked = new ArrayList<>();
     private boolean hasQuorum = true;
     private String table = "songs";
     private long reportedLag;
@@ -119,6 +121,7 @@ class OperatorListingsTest {
 
     private Optional<AdminResponse> answer(String node, AdminRequest request) {
         if (request instanceof AdminRequest.ToEachNode) {
+            asked.add(node);
             List<AdminResponse> own = answers.getOrDefault(node, List.of());
             return own.size() > 1 ? Optional.of(own.removeFirst()) : own.stream().findFirst();
         }
@@ -297,6 +300,28 @@ class OperatorListingsTest {
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, BEHIND 1");
         reportedLag = 2;
         assertThat(group()).isEqualTo("a: UNKNOWN 2, UNKNOWN 2, BEHIND 2");
+    }
+
+    @Test
+    void aQuestionAboutOneNodeGoesToNoOther() {
+        says("c", new AdminResponse.Diagnostics("c", "its versions", "", Optional.empty()));
+        var ofC = new WatchCall.DescribeDiagnostics("c");
+        assertThat(
+                        answerTo(Operation.DESCRIBE_DIAGNOSTICS, ofC, WatchCall.Diagnostics.class)
+                                .versions())
+                .contains("its versions");
+        says("a");
+        var ofA = new WatchCall.DescribeNodeMetrics("a", 900);
+        assertThat(
+                        answerTo(Operation.DESCRIBE_NODE_METRICS, ofA, WatchCall.NodeMetrics.class)
+                                .asked())
+                .isEqualTo(new WatchCall.AskedNode("a", "NO_ANSWER"));
+        assertThat(asked).containsExactly("c", "a");
+
+        says("b", new AdminResponse.NodeMetrics(Optional.empty(), List.of()));
+        var ofNone = new WatchCall.DescribeNodeMetrics("x", 900);
+        assertThat(run(new OperatorRequest(Operation.DESCRIBE_NODE_METRICS, ofNone)))
+                .isEqualTo(new ApiError.Validation("No node is called 'x'"));
     }
 
     @Test

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -49,7 +49,8 @@ public final class Watch implements AutoCloseable {
     private final HistoryThread history;
     private volatile Optional<Diagnostics> diagnostics = Optional.empty();
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
-    private volatile Function<AdminRequest.AboutMetrics, AdminResponse> metrics = _ -> STARTING;
+    private volatile BiConsumer<AdminRequest.AboutMetrics, Consumer<AdminResponse>> metrics =
+            (_, reply) -> reply.accept(STARTING);
 
     /**
      * @param node names the process in answers and alarms
@@ -79,7 +80,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Sets what answers the questions for metrics. It must not wait. */
-    public void answerMetricsBy(Function<AdminRequest.AboutMetrics, AdminResponse> source) {
+    public void answerMetricsBy(
+            BiConsumer<AdminRequest.AboutMetrics, Consumer<AdminResponse>> source) {
         metrics = source;
     }
 
@@ -115,7 +117,7 @@ public final class Watch implements AutoCloseable {
             case AdminRequest.DescribeDiagnostics(String asked) ->
                     diagnostics.ifPresent(own -> own.answer(node, asked.equals(node), reply));
             case AdminRequest.DescribeHistory(var query) -> history.ask(query, reply);
-            case AdminRequest.AboutMetrics asked -> reply.accept(metrics.apply(asked));
+            case AdminRequest.AboutMetrics asked -> metrics.accept(asked, reply);
             case AdminRequest.ListAlarms _ ->
                     reply.accept(new AdminResponse.Alarms(node, alarms.all()));
         }

@@ -17,6 +17,9 @@ public enum Variable {
     STATOR_AOT(
             "on",
             "With off, the JVM starts more slowly, without its cache of classes and profiles. The portable package has no such cache."),
+    TRAINING_REQUESTS(
+            "none",
+            "With 0, 'stator node' in a source checkout skips the warm-up before its first start. The warm-up takes a minute or two, and lets a node reach its full speed sooner. Packages ignore this variable."),
     STATOR_DYNAMODB_LOCAL_HOST(
             "none; 0.0.0.0 in the container image",
             "The value of --host when Stator is started with the command line of DynamoDB Local.");

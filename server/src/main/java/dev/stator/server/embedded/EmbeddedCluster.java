@@ -119,7 +119,8 @@ public final class EmbeddedCluster implements RunningServer {
                             this::sendOfRouter,
                             () -> RouterClocks.of(clock.get()),
                             throttling,
-                            () -> FeatureLevel.HIGHEST);
+                            () -> FeatureLevel.HIGHEST,
+                            memory);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =

@@ -18,6 +18,7 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
+import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.node.LocalTransport;
 import dev.stator.server.runtime.LocalRequester;
 import dev.stator.server.runtime.ProcessMeter;
@@ -73,7 +74,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final AtomicLong tableChanges = new AtomicLong();
 
     private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
-    private final ProcessMeter meter = new ProcessMeter(byInstance.values());
+    private final ProcessMeter meter;
 
     /**
      * @param node the node whose zone the routers are in
@@ -89,7 +90,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             Transport transport,
             Supplier<RouterClocks> clocks,
             Supplier<Throttling> throttling,
-            IntSupplier featureLevel) {
+            IntSupplier featureLevel,
+            MemoryBudget memory) {
         this.node = node;
         this.cluster = cluster;
         this.access = access;
@@ -98,6 +100,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.clocks = clocks;
         this.throttling = throttling;
         this.featureLevel = featureLevel;
+        this.meter = new ProcessMeter(byInstance.values(), memory.tableHistoryBytes());
     }
 
     public ProcessMeter meter() {

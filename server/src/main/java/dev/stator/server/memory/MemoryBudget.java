@@ -108,6 +108,11 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return share(heapBytes, 6, 4096 * MIB);
     }
 
+    /** For the last day of the tables' metrics. It lies beside the shares. */
+    public long tableHistoryBytes() {
+        return share(heapBytes, 1, 10 * MIB);
+    }
+
     // ---- The heap of each node
 
     /** For the log object that is being uploaded. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -139,13 +140,14 @@ public final class MetricRecorder {
         return values;
     }
 
-    public AdminResponse answer(AdminRequest.AboutMetrics request) {
+    public void answer(AdminRequest.AboutMetrics request, Consumer<AdminResponse> reply) {
         long uptimeSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
-        return switch (request) {
-            case AdminRequest.DescribeNodeMetrics asked -> describe(asked, uptimeSeconds);
+        switch (request) {
+            case AdminRequest.DescribeNodeMetrics asked ->
+                    reply.accept(describe(asked, uptimeSeconds));
             case AdminRequest.DescribeTableMetrics asked ->
-                    health.nodes().getFirst().meter().history(asked, uptimeSeconds);
-        };
+                    health.nodes().getFirst().meter().describe(asked, uptimeSeconds, reply);
+        }
     }
 
     private AdminResponse describe(AdminRequest.DescribeNodeMetrics asked, long uptimeSeconds) {

@@ -281,7 +281,8 @@ final class NodeProcess implements RunningServer {
                         sendOfRouter(FeatureLevel.ofRouter(envelope, levels.inForce()), transport),
                 () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
                 throttling,
-                levels::inForce);
+                levels::inForce,
+                memory);
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {

@@ -67,7 +67,7 @@ public record NodePlan(
                 Optional.empty(),
                 JobPorts.NONE,
                 new KnownThrottling(ThrottlingMode.OFF),
-                new ProcessMeter(List.of()));
+                new ProcessMeter(List.of(), memory.tableHistoryBytes()));
     }
 
     public ScrubLimits scrub() {

@@ -30,14 +30,16 @@ public final class ProcessMeter {
 
     private final long process = ThreadLocalRandom.current().nextLong();
     private final Collection<RouterRunner> routers;
-    private final MeterBook book = new MeterBook();
+    private final MeterBook book;
     private final SequencedMap<TableId, Long> expired = new LinkedHashMap<>();
 
     /**
      * @param routers a view of those that there are
+     * @param historyBytes bounds the histories of all tables
      */
-    public ProcessMeter(Collection<RouterRunner> routers) {
+    public ProcessMeter(Collection<RouterRunner> routers, long historyBytes) {
         this.routers = routers;
+        this.book = new MeterBook(historyBytes);
     }
 
     public void add(List<Reading> readings) {
@@ -69,8 +71,19 @@ public final class ProcessMeter {
         }
     }
 
-    /** Returns the history of a table, as far as the routers have handed their counts over. */
-    public AdminResponse.TableMetrics history(
+    /**
+     * Answers with the history of a table on another thread, since others may hold the lock for
+     * long.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
+    public void describe(
+            AdminRequest.DescribeTableMetrics asked,
+            long uptimeSeconds,
+            Consumer<AdminResponse> reply) {
+        handedOver().thenRunAsync(() -> reply.accept(history(asked, uptimeSeconds)));
+    }
+
+    private AdminResponse.TableMetrics history(
             AdminRequest.DescribeTableMetrics asked, long uptimeSeconds) {
         synchronized (book) {
             return new AdminResponse.TableMetrics(

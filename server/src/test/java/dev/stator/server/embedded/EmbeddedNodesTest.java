@@ -42,7 +42,7 @@ class EmbeddedNodesTest {
                                 MemoryBudget.ofProcess(3)),
                         JobPorts.NONE,
                         new KnownThrottling(ThrottlingMode.OFF),
-                        new ProcessMeter(List.of()));
+                        new ProcessMeter(List.of(), 0));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

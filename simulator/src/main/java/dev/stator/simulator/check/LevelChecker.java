@@ -91,11 +91,14 @@ public final class LevelChecker implements ShardWatch {
      * Returns whether the sender leaves it to the transport to keep the message from older nodes,
      * and copes with that. Every other message must wait until its level is in force.
      */
-    private static boolean isSentAtAnyLevel(Message message) {
+    static boolean isSentAtAnyLevel(Message message) {
         return switch (message) {
             case AdminMessage.AdminCall _,
                     AdminMessage.AdminAnswer(var _, AdminResponse.ReplicaCounts _),
                     AdminMessage.AdminAnswer(var _, AdminResponse.Replicas _),
+                    AdminMessage.AdminAnswer(var _, AdminResponse.Diagnostics _),
+                    AdminMessage.AdminAnswer(var _, AdminResponse.NodeMetrics _),
+                    AdminMessage.AdminAnswer(var _, AdminResponse.TableMetrics _),
                     MetadataMessage.FindGroup _,
                     MetadataMessage.GroupFound _,
                     MetadataMessage.CompareRoutes _,

@@ -66,7 +66,7 @@ final class MetricListing {
 
     private WatchCall.NodeMetrics ofNode(String name, List<NodeAnswer> answers) {
         CallMembers.require(!name.isEmpty(), "NodeName must not be empty");
-        NodeAnswer answer = WatchOperations.selected(answers, name).getFirst();
+        NodeAnswer answer = answers.getFirst();
         Optional<ProcessReport> process = Optional.empty();
         if (answer.response().orElse(null) instanceof AdminResponse.NodeMetrics told) {
             CallMembers.require(told.process().isPresent(), "No node is called '" + name + "'");

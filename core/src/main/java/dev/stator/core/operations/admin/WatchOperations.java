@@ -55,7 +55,7 @@ final class WatchOperations {
     }
 
     /** A single answer is that of the embedded cluster, which stands for each of its nodes. */
-    static List<NodeAnswer> selected(List<NodeAnswer> answers, String node) {
+    private static List<NodeAnswer> selected(List<NodeAnswer> answers, String node) {
         if (node.isEmpty() || answers.size() == 1) {
             return answers;
         }

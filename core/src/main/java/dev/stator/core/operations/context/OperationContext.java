@@ -129,7 +129,10 @@ public interface OperationContext {
     /** Sends a request to the control plane. {@code NotLeader} is never delivered. */
     void callAdmin(AdminRequest request, Consumer<AdminResponse> then);
 
-    /** Asks every node that the router knows. The answer of the router's own node comes first. */
+    /**
+     * Asks every node that the router knows, or only the one that the request names. The answer of
+     * the router's own node comes first.
+     */
     void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then);
 
     /** Goes on after a pause, unless the request has ended by then. */
