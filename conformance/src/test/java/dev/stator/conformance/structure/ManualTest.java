@@ -47,7 +47,9 @@ class ManualTest {
     @Test
     void allThatIsNotGeneratedIsShort() throws IOException {
         List<Path> written = pages();
-        written.removeIf(page -> page.startsWith(DOCS.resolve("reference")));
+        written.removeIf(page ->
+                page.startsWith(DOCS.resolve("reference"))
+                        && !page.endsWith(ReferenceTest.WRITTEN_PAGE));
         assertThat(words(written)).isLessThanOrEqualTo(WORDS_MAX);
     }
 

@@ -27,6 +27,9 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Holds docs/reference against the declarations, and these against the code and the scripts. */
 class ReferenceTest {
+    /** The only page there that is not generated. */
+    static final String WRITTEN_PAGE = "file-formats.md";
+
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DIRECTORY = ROOT.resolve("docs/reference");
     private static final String REWRITE =
@@ -59,7 +62,9 @@ class ReferenceTest {
                     .as("stale; rewrite it with%n  %s%n", REWRITE)
                     .hasContent(page.getValue());
         }
-        assertThat(DIRECTORY.toFile().list()).containsExactlyInAnyOrderElementsOf(pages.keySet());
+        List<String> names = new ArrayList<>(pages.keySet());
+        names.add(WRITTEN_PAGE);
+        assertThat(DIRECTORY.toFile().list()).containsExactlyInAnyOrderElementsOf(names);
     }
 
     @Test
@@ -120,7 +125,7 @@ class ReferenceTest {
                         "packaging/image")) {
             scripts.append(read(script));
         }
-        assertThat(found("\\b(STATOR_[A-Z_]+)", scripts.toString()))
+        assertThat(found("\\b(STATOR_[A-Z_]+|TRAINING_[A-Z_]+)", scripts.toString()))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(Variable.values()).map(Variable::name).toList());
     }
