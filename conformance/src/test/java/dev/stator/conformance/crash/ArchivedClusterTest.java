@@ -132,8 +132,14 @@ class ArchivedClusterTest {
                 DynamoDbClient other = AccountContents.client(cluster.endpoint("gamma"), ACCOUNT)) {
             start(cluster, minio);
             patiently()
-                    .until(() ->
-                            cluster.tool("admin", "archive", "--json").contains("\"Manifest\""));
+                    .untilAsserted(() ->
+                            assertThat(cluster.tool("admin", "archive", "--json"))
+                                    .as(
+                                            "%s%s%s",
+                                            cluster.output("alpha"),
+                                            cluster.output("beta"),
+                                            cluster.output("gamma"))
+                                    .contains("\"Manifest\""));
 
             assertThat(cluster.tool("admin", "restore-cluster", "--from", PLACE))
                     .contains("Restored 4 tables and 1 backup");

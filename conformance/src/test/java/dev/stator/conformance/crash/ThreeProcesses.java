@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,6 +50,9 @@ final class ThreeProcesses {
      * of a node that is away.
      */
     private static final String NETWORK = "127.1." + ProcessHandle.current().pid() % 256 + ".";
+
+    private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
+    private static final int PORT_ATTEMPTS_MAX = 100;
 
     private static final long EXIT_SECONDS_MAX = 30;
     private static final Duration CALL_TIME_MAX = Duration.ofSeconds(20);
@@ -107,12 +111,20 @@ final class ThreeProcesses {
         start(name, program(), ownFile(name, nodes), "--join");
     }
 
-    /** The processes must know each other's ports before they start. */
+    /**
+     * The processes must know each other's ports before they start. The kernel may offer a port
+     * again until its node has bound it.
+     */
     static int freePort(String host) throws IOException {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(host, 0));
-            return socket.getLocalPort();
+        for (int attempt = 0; attempt < PORT_ATTEMPTS_MAX; attempt++) {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(host, 0));
+                if (GIVEN_PORTS.add(socket.getLocalPort())) {
+                    return socket.getLocalPort();
+                }
+            }
         }
+        throw new IOException("no new port is free at " + host);
     }
 
     void start(String name) throws IOException {
