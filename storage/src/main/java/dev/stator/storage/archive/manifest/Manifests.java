@@ -103,6 +103,8 @@ public final class Manifests {
                 throw first;
             } catch (DamagedObjectException second) {
                 throw first instanceof MissingObjectException ? second : first;
+            } catch (IOException _) {
+                return read(number, ""); // The store may have failed once for each.
             }
         }
     }

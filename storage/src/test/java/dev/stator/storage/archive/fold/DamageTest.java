@@ -240,6 +240,20 @@ class DamageTest {
     }
 
     @Test
+    void aManifestIsReadAgainIfItAndItsCopyFailOnce() throws IOException {
+        backUp(log, 2, 10);
+        Set<String> failed = new HashSet<>();
+        store.isUnreadable = failed::add;
+        Epoch own = archive.epoch();
+
+        assertThat(
+                        new Manifests(new Epoch(store, own.seal(), own.cluster(), own.number()))
+                                .latestAbove(0))
+                .isPresent();
+        assertThat(failed).hasSize(2);
+    }
+
+    @Test
     void theKeysBesideABadBlockCanBeRead() throws IOException {
         Pin pin = backUp(log, 200, 1_000);
         var items = restore(pin);
