@@ -1,7 +1,7 @@
 package dev.stator.simulator;
 
 import dev.stator.core.admission.Throttling;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingChange.Parameter;

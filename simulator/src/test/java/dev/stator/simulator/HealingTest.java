@@ -3,8 +3,8 @@ package dev.stator.simulator;
 import static dev.stator.simulator.OperatedCluster.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;

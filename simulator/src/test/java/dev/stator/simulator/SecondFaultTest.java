@@ -3,8 +3,8 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.NetworkConditions;

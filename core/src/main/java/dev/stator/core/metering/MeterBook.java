@@ -1,8 +1,8 @@
 package dev.stator.core.metering;
 
 import dev.stator.core.metering.MetricHistory.Resolution;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetricSeries;
 import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.ArrayList;

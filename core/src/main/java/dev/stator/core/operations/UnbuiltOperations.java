@@ -7,7 +7,7 @@ import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;

@@ -2,8 +2,8 @@ package dev.stator.core.routing;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.replication.NodeId;

@@ -1,8 +1,8 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.transactions.TransactionPort;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.PartitionRequest;

@@ -2,7 +2,7 @@ package dev.stator.core.routing;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;

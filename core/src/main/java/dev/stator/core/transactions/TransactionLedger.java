@@ -2,8 +2,8 @@ package dev.stator.core.transactions;
 
 import dev.stator.core.transactions.LedgerRecord.State;
 import dev.stator.core.transactions.TransactionPort.Reply;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;

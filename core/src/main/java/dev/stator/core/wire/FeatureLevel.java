@@ -1,8 +1,6 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.error.ApiError;
@@ -305,9 +303,7 @@ public final class FeatureLevel {
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
-            default ->
-                    new AdminResponse.Failed(
-                            notYet(DerivedLevels.ofAdminMessageAdminRequest(request)));
+            default -> new AdminResponse.Failed(notYet(DerivedLevels.ofAdminRequest(request)));
         };
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public record InsightsSummary(String tableName, String indexName, Insights.Mode mode) {
     /** Returns the first entries of these tables after a position. */
-    public static AdminMessage.AdminResponse.InsightsList page(
+    public static AdminResponse.InsightsList page(
             Stream<TableDescriptor> tables, String after, int limit) {
         List<InsightsSummary> found =
                 tables.flatMap(InsightsSummary::of)
@@ -22,8 +22,7 @@ public record InsightsSummary(String tableName, String indexName, Insights.Mode 
                         .limit(limit + 1L)
                         .toList();
         boolean more = found.size() > limit;
-        return new AdminMessage.AdminResponse.InsightsList(
-                more ? found.subList(0, limit) : found, more);
+        return new AdminResponse.InsightsList(more ? found.subList(0, limit) : found, more);
     }
 
     private static Stream<InsightsSummary> of(TableDescriptor table) {

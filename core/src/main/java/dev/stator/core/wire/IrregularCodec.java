@@ -1,7 +1,6 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.NodeReport;
 import dev.stator.core.wire.IndexMessage.LogTold;
 import dev.stator.generator.BytesMin;

@@ -11,7 +11,6 @@ import static dev.stator.core.wire.FeatureLevel.STREAMS;
 import static dev.stator.core.wire.FeatureLevel.SUCCESSORS;
 
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 

@@ -2,8 +2,8 @@ package dev.stator.core.metering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.Consumption.KeyText;
 import dev.stator.core.wire.Consumption.Measure;

@@ -1,6 +1,6 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
 import dev.stator.core.wire.StreamBounds;

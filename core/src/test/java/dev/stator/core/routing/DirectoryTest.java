@@ -10,7 +10,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.routing.LittleCluster.End;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;

@@ -14,7 +14,7 @@ import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.key.KeyRange;

@@ -1,8 +1,8 @@
 package dev.stator.core.transactions;
 
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -115,8 +115,11 @@ public final class Described {
 
     /** With the enclosing interface, such as {@code PartitionResponse.Got}. */
     private static String name(Class<?> type) {
-        // The golden messages have the name that it had as a nested type.
-        Class<?> outer = type == TableChange.class ? AdminMessage.class : type.getEnclosingClass();
+        // The golden messages have the names that these had as nested types.
+        Class<?> outer =
+                List.of(TableChange.class, AdminRequest.class, AdminResponse.class).contains(type)
+                        ? AdminMessage.class
+                        : type.getEnclosingClass();
         return (outer == null ? "" : name(outer) + ".") + type.getSimpleName();
     }
 

@@ -3,7 +3,6 @@ package dev.stator.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;

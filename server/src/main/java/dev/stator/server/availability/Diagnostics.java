@@ -1,6 +1,6 @@
 package dev.stator.server.availability;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.ProgramVersion;

@@ -5,7 +5,7 @@ import dev.stator.core.alarms.Condition;
 import dev.stator.core.availability.HistoryQuery;
 import dev.stator.core.availability.NodeHistory;
 import dev.stator.core.availability.Silence;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.storage.disk.Disk;

@@ -2,8 +2,8 @@ package dev.stator.server.availability;
 
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.transport.Transport;

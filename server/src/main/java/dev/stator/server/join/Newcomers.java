@@ -1,7 +1,7 @@
 package dev.stator.server.join;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;

@@ -2,8 +2,8 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.server.metrics.Metric;

@@ -10,7 +10,7 @@ import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.metering.Resource;
 import dev.stator.core.metering.UnitCounts;
 import dev.stator.core.operations.api.Metering;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.Consumption;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.error.ThrottlingReason.Access;

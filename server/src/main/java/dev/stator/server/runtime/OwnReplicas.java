@@ -1,8 +1,8 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.replication.GroupId;

@@ -2,8 +2,8 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.metering.MeterBook;
 import dev.stator.core.metering.Reading;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.table.TableId;
 import java.util.Collection;
 import java.util.LinkedHashMap;

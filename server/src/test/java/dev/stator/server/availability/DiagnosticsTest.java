@@ -2,7 +2,7 @@ package dev.stator.server.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;

@@ -2,10 +2,10 @@ package dev.stator.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;

@@ -2,7 +2,7 @@ package dev.stator.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.ArchiveCall.Losses;
 import dev.stator.model.admin.ControlCall.LossListing;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.replication.GroupId;

@@ -2,7 +2,7 @@ package dev.stator.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

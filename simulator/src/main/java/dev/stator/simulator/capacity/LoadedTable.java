@@ -19,7 +19,7 @@ import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;

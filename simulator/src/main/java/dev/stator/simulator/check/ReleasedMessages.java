@@ -1,8 +1,8 @@
 package dev.stator.simulator.check;
 
 import dev.stator.core.wire.AdminMessage;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;

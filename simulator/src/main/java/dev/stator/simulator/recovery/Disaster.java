@@ -2,8 +2,8 @@ package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.Page;

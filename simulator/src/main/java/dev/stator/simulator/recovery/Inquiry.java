@@ -6,8 +6,8 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 
 /**
  * Sends the messages of an operator's call through a router, and answers with auto-admin's own

@@ -3,7 +3,7 @@ package dev.stator.simulator.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Message;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.TableMoment;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;

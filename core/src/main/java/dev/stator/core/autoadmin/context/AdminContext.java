@@ -13,7 +13,7 @@ import dev.stator.core.autoadmin.reports.FailureDetector;
 import dev.stator.core.autoadmin.reports.KnownReports;
 import dev.stator.core.format.Dating;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;

@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.context;
 
 import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;

@@ -5,7 +5,7 @@ import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.autoadmin.records.TaskQueue;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;

@@ -1,7 +1,7 @@
 package dev.stator.core.autoadmin.context;
 
 import dev.stator.core.autoadmin.records.ResourcePolicy;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiException;
 import java.util.Objects;
 import java.util.Optional;

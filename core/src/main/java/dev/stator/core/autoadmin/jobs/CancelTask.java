@@ -4,7 +4,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.JobList;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiError;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.stator.core.autoadmin.nodes;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.NodeList;
 import java.util.function.Consumer;
 

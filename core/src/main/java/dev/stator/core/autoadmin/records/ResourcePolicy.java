@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

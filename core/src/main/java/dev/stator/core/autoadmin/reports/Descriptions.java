@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin.reports;
 
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.TableContents;

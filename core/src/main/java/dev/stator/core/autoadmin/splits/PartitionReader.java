@@ -2,8 +2,8 @@ package dev.stator.core.autoadmin.splits;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;

@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.streams;
 
 import dev.stator.core.autoadmin.context.AdminContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import java.util.function.Consumer;
 

@@ -4,7 +4,7 @@ import dev.stator.core.admission.QuotaRules;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;

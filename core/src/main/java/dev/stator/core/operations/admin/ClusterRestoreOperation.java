@@ -5,8 +5,8 @@ import static dev.stator.core.operations.admin.CallMembers.require;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.JobCall.EntryState;

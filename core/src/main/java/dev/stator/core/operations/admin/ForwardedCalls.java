@@ -2,8 +2,8 @@ package dev.stator.core.operations.admin;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.DerivedCodec;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.codec.BinaryReader;

@@ -2,9 +2,9 @@ package dev.stator.core.operations.admin;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.ReplicaState;

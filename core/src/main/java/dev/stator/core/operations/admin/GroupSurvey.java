@@ -1,9 +1,9 @@
 package dev.stator.core.operations.admin;
 
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ReplicaReport;
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.Replica;

@@ -5,9 +5,9 @@ import static dev.stator.core.operations.admin.CallMembers.time;
 
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FileReport;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubOrder;

@@ -1,7 +1,7 @@
 package dev.stator.core.operations.context;
 
 import dev.stator.core.operations.api.IamAction;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.Invariants;
 import java.util.List;

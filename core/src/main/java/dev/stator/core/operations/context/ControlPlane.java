@@ -1,7 +1,7 @@
 package dev.stator.core.operations.context;
 
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.TableContents;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;

@@ -2,8 +2,8 @@ package dev.stator.core.operations.streams;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;

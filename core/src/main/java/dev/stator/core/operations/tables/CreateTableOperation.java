@@ -14,7 +14,7 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.ScalarType;

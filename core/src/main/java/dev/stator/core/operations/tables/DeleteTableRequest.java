@@ -6,7 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 
 /** Deletes a table; it is DELETING in the answer (API reference, DeleteTable). */
 public record DeleteTableRequest(String tableName) implements ApiRequest {

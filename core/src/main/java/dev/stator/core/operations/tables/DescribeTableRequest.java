@@ -6,7 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 
 /** Tells of a table, as auto-admin knows it (API reference, DescribeTable). */
 public record DescribeTableRequest(String tableName) implements ApiRequest {

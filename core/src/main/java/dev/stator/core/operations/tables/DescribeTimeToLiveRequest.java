@@ -6,7 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.TimeToLiveStatus;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;

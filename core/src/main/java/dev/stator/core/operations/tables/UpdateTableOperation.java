@@ -12,7 +12,7 @@ import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;

@@ -5,7 +5,7 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.TableChange;
 
 /**

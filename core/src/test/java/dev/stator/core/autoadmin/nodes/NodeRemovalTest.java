@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
-import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.DrainNode;
-import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest.AddNode;
+import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.DrainNode;
+import dev.stator.core.wire.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;

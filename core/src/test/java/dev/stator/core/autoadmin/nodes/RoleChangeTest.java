@@ -7,10 +7,10 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
-import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
-import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest.AddNode;
+import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;

@@ -11,7 +11,7 @@ import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.autoadmin.records.StreamRecord;
 import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.CreateTable;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.StreamBounds;

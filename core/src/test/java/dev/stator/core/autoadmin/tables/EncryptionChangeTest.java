@@ -8,10 +8,10 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
-import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminRequest.UpdateTable;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.TableDescriptor;

@@ -8,12 +8,12 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.wire.AdminMessage.AdminRequest.ChangePolicy;
-import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
-import dev.stator.core.wire.AdminMessage.AdminRequest.DescribePolicy;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ChangePolicy;
+import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminRequest.DescribePolicy;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
