@@ -9,7 +9,7 @@ import dev.stator.model.error.ApiError;
 final class Refusals {
     static final NotHere NOT_HERE = new NotHere();
     static final Unavailable NO_LEASE =
-            new Unavailable("the leader is not ready or holds no lease");
+            new Unavailable("the leader is not ready, or has no quorum");
     static final Unavailable LEADERSHIP_LOST =
             new Unavailable("the leader lost its leadership before it could answer");
     static final Unavailable TOO_FAR_BEHIND =

@@ -62,8 +62,8 @@ public final class LeaderChanges {
         }
         return switch (change.sign()) {
             case LEFT_THE_GROUP -> "whose replica has moved";
-            case FIRST_MEMBER_LEADS -> "as the first member";
-            case NONE -> "which has handed over or lost its lease";
+            case FIRST_MEMBER_LEADS -> "as the preferred leader";
+            case NONE -> "which has stepped down";
         };
     }
 }

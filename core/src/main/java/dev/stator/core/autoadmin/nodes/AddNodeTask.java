@@ -103,7 +103,7 @@ final class AddNodeTask extends NodesTask {
     private String news(ClusterNode known) {
         List<String> news = new ArrayList<>();
         if (!known.rpc().equals(added.rpc())) {
-            news.add("is reached at " + added.rpc());
+            news.add("has the address " + added.rpc());
         }
         if (!known.roles().equals(added.roles())) {
             news.add("has the role %s from now on".formatted(added.roles()));
