@@ -154,7 +154,7 @@ record StartRules(
             return Optional.empty(); // The control plane gives such a name to a new directory.
         }
         return Optional.of(
-                "node '%s' is a member of the cluster, but %s is not its data directory: give it its own one. If that is lost, %s. A further node needs a name of its own and --join"
+                "node '%s' is a member of the cluster, but %s is not its data directory: start it with its own directory. If that is lost, %s. A further node needs a name of its own and --join"
                         .formatted(
                                 config.name(),
                                 self().dataDir(),
@@ -184,7 +184,7 @@ record StartRules(
     }
 
     static String takenOut(String name) {
-        return "node '%s' was taken out of the cluster: with --join it joins it again"
+        return "node '%s' was taken out of the cluster: start it with --join to add it again"
                 .formatted(name);
     }
 

@@ -103,7 +103,7 @@ final class AcceptLossQuestion extends Question {
         lines.add(
                 lines.isEmpty()
                         ? "no loss is left to accept"
-                        : "These count again once they read well. To give them up for good, name them or add --all.");
+                        : "These are available again once their objects can be read. To give them up for good, name them or add --all.");
         return String.join(System.lineSeparator(), lines);
     }
 }

@@ -61,7 +61,7 @@ final class SupportBundleCommand implements Callable<Integer> {
                 .description(
                         "It is a zip file of text files: the versions, settings and metrics of each node, and the cluster's health, alarms, events and availability.",
                         "The file has no items, keys of items, secrets or logs. It has names of tables, accounts, nodes, hosts and directories.",
-                        "One endpoint is enough: its node asks the others. Name up to 16 if some may be down. With credentials, sign with an operator's key.",
+                        "One endpoint is enough: its node asks the others. Name several if some may be down; this command takes 16 at most. With credentials, sign with an operator's key.",
                         "Without a quorum, a node or any server, the command writes what it can, and names what is missing.")
                 .footer(
                         "Examples:",

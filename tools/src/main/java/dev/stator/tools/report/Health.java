@@ -206,6 +206,9 @@ public final class Health {
                     unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
         }
         ReplicaState state = member.state().get();
+        if (state == ReplicaState.OK) {
+            unanswering.remove(member.node()); // It has come back since the nodes were listed.
+        }
         return switch (state) {
             case OK -> member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
             case BEHIND, INCOMPLETE, MISSING, DAMAGED, STOPPED, AWAY ->

@@ -185,7 +185,7 @@ final class DumpedTable {
         if (step.isDone().of(awaitActive(client))) {
             return;
         }
-        progress.note("sets " + step.setting());
+        progress.note("setting " + step.setting());
         try {
             client.send(step.operation(), encode(step.request()));
             client.succeeded();

@@ -46,6 +46,13 @@ class HealthTest {
     }
 
     @Test
+    void aNodeThatHasJustComeBackIsNotCalledUnneeded() {
+        assertThat(health(group(2, "a", "OK", "OK", "OK", "OK")).forPeople())
+                .startsWith("healthy")
+                .doesNotContain("no answer");
+    }
+
+    @Test
     void threeWholeReplicasAndALeaderAreHealthyWhateverAFourthMemberDoes() {
         Health health =
                 health(
