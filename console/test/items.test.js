@@ -39,6 +39,7 @@ test('a filter takes a path, and a name with a dot in quotes', async () => {
   await press(page, 'Add filter');
   await run({ 'Page size': '100', Attribute: 'address.city', Value: 'Oslo' }, 'Items returned (30)');
   await run({ Attribute: '"address.city"' }, 'Items returned (2)');
+  await run({ Attribute: ' address.city ' }, 'Items returned (30)');
   await run(
     { Attribute: 'address.lines[1]', Condition: 'Less than', Type: 'Number', Value: '5' },
     'Items returned (5)',

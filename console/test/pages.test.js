@@ -168,10 +168,19 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
   assert.deepEqual(await column(3), ['1', '0']);
 
   await visit(page, 'partiql');
-  await type(page, `SELECT n FROM "numbered" WHERE id = 'a'`);
+  await type(page, `-- all of a\n/* only\nnumbers */ SELECT n FROM "numbered" WHERE id = 'a'`);
   await press(page, 'Run');
   await press(page, 'Next');
   await see(page, 'Items returned (10)');
+});
+
+test('a comment does not hide that a PartiQL statement writes', async () => {
+  const insert = `INSERT INTO "numbered" VALUE {'id': 'commented', 'n': 1}`;
+  await visit(page, `partiql?${new URLSearchParams({ statement: `-- SELECT\n/* a */ ${insert} /* b */ -- SELECT` })}`);
+  await until(async () => (await editorText(page)).includes(insert));
+  // This would fail as a duplicate if the address had run it.
+  await press(page, 'Run');
+  await see(page, 'The statement succeeded');
 });
 
 test('a page that the server did not send comes with a reload', async () => {

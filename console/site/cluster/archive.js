@@ -21,7 +21,7 @@ const TABLE_COLUMNS = [
 const NODE_COLUMNS = [
   { title: 'Node', cell: (node) => [nodeLink(node.Node), ' ', !node.Answers && badge('Down', 'bad')] },
   { title: 'Pending upload', kind: 'number', cell: (node) => bytes(node.SpoolBytes) },
-  { title: 'Oldest pending change', kind: 'number', cell: (node) => duration(node.SpoolAgeSeconds) },
+  { title: 'Oldest pending', kind: 'number', cell: (node) => duration(node.SpoolAgeSeconds) },
   { title: 'Lost', kind: 'number', cell: (node) => bytes(node.LostBytes) },
   { title: 'Last error', kind: 'text', cell: (node) => visible(node.Error ?? 'None') },
 ];
@@ -84,13 +84,19 @@ export default function ArchivePage() {
             listing({
               columns: TABLE_COLUMNS,
               rows: answer.Tables,
+              isStacked: true,
               filter: { label: 'Find a table', text: (each) => each.Table },
               whenEmpty: 'No table has point-in-time recovery or a backup.',
             }),
           ),
           card(
             'Uploads by node',
-            listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node uploads changes.' }),
+            listing({
+              columns: NODE_COLUMNS,
+              rows: answer.Nodes,
+              isStacked: true,
+              whenEmpty: 'No node uploads changes.',
+            }),
           ),
         ];
   })}`;

@@ -35,7 +35,7 @@ export default function Jobs() {
   return html`
     ${heading('Jobs', 'Restores, exports to S3 and imports from S3.')}
     <section class="card">
-      ${shown(jobs, (answer) => listing({ columns, rows: answer.Jobs.toSorted((a, b) => b.Job - a.Job), whenEmpty: 'There are no jobs.' }))}
+      ${shown(jobs, (answer) => listing({ columns, rows: answer.Jobs.toSorted((a, b) => b.Job - a.Job), isStacked: true, whenEmpty: 'There are no jobs.' }))}
     </section>
     ${
       doomed &&

@@ -92,7 +92,7 @@ export function BackupList({ table }) {
     },
     { title: 'Type', cell: (backup) => words(backup.BackupType) },
     { title: 'Created', cell: (backup) => time(backup.BackupCreationDateTime) },
-    { title: 'Size (lagging estimate)', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },
+    { title: 'Estimated size', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },
     {
       title: 'Actions',
       kind: 'actions',

@@ -31,8 +31,14 @@ const draft = { text: '', isEdited: false };
 const isUnsaved = () => draft.isEdited && draft.text.trim() !== '';
 guard({ isUnsaved, scope: 'tab', question: DISCARD_STATEMENT });
 
+/** Comments must end where the server ends them, or an address could pass a write off as a SELECT. */
+const LEADING_COMMENTS = /^(?:\s|--[^\n]*|\/\*.*?\*\/)*/s;
+
 /** @param {string} statement */
-const isSelect = (statement) => /^\s*select\b/i.test(statement);
+const firstWord = (statement) => /^[a-z]\w*/i.exec(statement.replace(LEADING_COMMENTS, ''))?.[0] ?? '';
+
+/** @param {string} statement */
+const isSelect = (statement) => /^select$/i.test(firstWord(statement));
 
 /**
  * The API takes an unknown first word for an expression, and its message is about that.
@@ -40,7 +46,7 @@ const isSelect = (statement) => /^\s*select\b/i.test(statement);
  * @param {unknown} error
  */
 function explained(statement, error) {
-  const word = /^\s*([a-z]\w*)/i.exec(statement)?.[1];
+  const word = firstWord(statement);
   return word && !/^(select|insert|update|delete|from|exists)$/i.test(word) && isError(error, 'ValidationException')
     ? new Error(`A statement begins with SELECT, INSERT, UPDATE or DELETE, not with "${word}".`)
     : error;
@@ -101,7 +107,7 @@ async function executeAndRemember(statement, tokens, signal) {
 /** @param {{result: Result, turn: (tokens: string[]) => void}} props */
 function Outcome({ result: { statement, tokens, items, keys, next, units }, turn }) {
   const [opened, setOpened] = useState(/** @type {Item | undefined} */ (undefined));
-  if (items.length === 0 && /^\s*(insert|update|delete)\b/i.test(statement)) {
+  if (items.length === 0 && /^(insert|update|delete)$/i.test(firstWord(statement))) {
     return notice(`The statement succeeded. Write capacity units: ${rate(units)}`, 'good');
   }
   return html`<section class="card" aria-label="Items">

@@ -151,7 +151,7 @@ export function requestOf(table, search) {
     .filter(({ operator }) => operator)
     .map((key) => expression(named(key.name), key));
   const ofFilters = search.filters.map((filter) => {
-    const steps = stepsOf(filter.path).map(({ name, indexes }) => named(name) + indexes);
+    const steps = stepsOf(filter.path.trim()).map(({ name, indexes }) => named(name) + indexes);
     return expression(steps.join('.'), filter);
   });
   return {
