@@ -236,6 +236,14 @@ test('a phone shows the status of a job without scrolling', async () => {
   assert.ok(x + width <= 390, `ends at ${x + width}`);
 });
 
+test('a phone shows the restore points without scrolling, and names every value', async () => {
+  await visit(page, 'archive');
+  const row = page.getByRole('row', { name: '(metadata)' });
+  const { x, width } = await row.locator('[data-label="Latest restore point"]').boundingBox();
+  assert.ok(x + width <= 390, `ends at ${x + width}`);
+  assert.equal(await row.locator('td:not([data-label])').count(), 0);
+});
+
 test('the nodes of one process have pages, and say what they share', async () => {
   await visit(page, 'nodes/b');
   await see(page, 'The 3 nodes run in one process');

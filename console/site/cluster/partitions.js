@@ -72,7 +72,7 @@ function heatMap(map, access) {
   const Rows = map.Rows.filter((row) => rates(row).some((rate) => rate > 0));
   return Rows.length === 0
     ? empty(
-        `No partition has reached one ${{ Both: 'request', Reads: 'read', Writes: 'write' }[access]} per second in this time span.`,
+        `No partition has reached one ${{ Both: 'request', Reads: 'read', Writes: 'write' }[access]} per second in this time span. A restart can clear the map.`,
       )
     : h(HeatPlot, { map: { ...map, Rows }, access });
 }

@@ -9,6 +9,7 @@ import { button, empty, input } from './parts.js';
  * @template T
  * @typedef {object} Column
  * @property {View} title
+ * @property {View} [label] names the cell in a stacked row; by default the title, if that is text
  * @property {(row: T) => View} cell
  * @property {'number' | 'text' | 'actions'} [kind] numbers and actions are aligned right; text is wrapped
  * @property {(row: T) => number} [rank] makes a listing sortable by this column, the highest first
@@ -25,9 +26,9 @@ const PAGE_ROWS = 25;
  */
 export function grid(columns, rows, whenEmpty, { isStacked } = {}) {
   const cells = (/** @type {T} */ row) =>
-    columns.map(({ title, cell, kind }) => {
-      const label = isStacked && typeof title === 'string' ? title : undefined;
-      return html`<td class=${kind} data-label=${label}>${cell(row)}</td>`;
+    columns.map(({ title, label = title, cell, kind }) => {
+      const text = isStacked && typeof label === 'string' ? label : undefined;
+      return html`<td class=${kind} data-label=${text}>${cell(row)}</td>`;
     });
   return rows.length === 0
     ? empty(whenEmpty)
@@ -88,7 +89,7 @@ function Listing({ columns, rows, whenEmpty, filter, isStacked }) {
   const headed = columns.map((column, i) => {
     const sort = () => (setSortedBy(i === sortedBy ? -1 : i), setPage(0));
     const title = html`<button type="button" class="sort" aria-pressed=${i === sortedBy} onClick=${sort}>${column.title}</button>`;
-    return column.rank ? { ...column, title } : column;
+    return column.rank ? { label: column.title, ...column, title } : column;
   });
   const seek = (/** @type {string} */ text) => (setSought(text), setPage(0));
   return html`
