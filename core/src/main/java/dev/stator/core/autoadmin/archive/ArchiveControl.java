@@ -156,7 +156,7 @@ final class ArchiveControl {
         if (status.manifest().number() > 0) {
             epoch.noteManifest();
         } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
-            leave("the object store has none of its manifests any more", true);
+            leave("it is not in the place that 'archive' now names", true);
             return;
         }
         events.see(status);

@@ -325,7 +325,7 @@ class ArchiveAdminTest {
         assertThat(claim().epoch()).isNotEqualTo(store.epoch);
         assertThat(port(NODE_B).assignments)
                 .noneMatch(old -> old.claim().epoch() == store.epoch && old.claim().isConfirmed());
-        assertThat(listing(false).epoch().orElseThrow().cause()).contains("none of its manifests");
+        assertThat(listing(false).epoch().orElseThrow().cause()).contains("not in the place");
     }
 
     @Test

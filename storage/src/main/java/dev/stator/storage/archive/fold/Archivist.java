@@ -129,8 +129,7 @@ public final class Archivist {
             refusal = "its latest manifest cannot be read: " + damage.getFirst();
         } else if (!numbers.isEmpty() && !claim.knownTokens().contains(latest.head().token())) {
             refusal =
-                    "its manifest %d is of a tenure that this cluster does not know, so a copy of this cluster or its original has written it"
-                            .formatted(latest.head().number());
+                    "it has changes that this cluster does not know, so a copy of this cluster or its original has written it";
         } else {
             Draft draft =
                     new Draft(

@@ -48,7 +48,7 @@ class EpochsTest {
 
         assertWritesNothing(State.FOREIGN);
         assertThat(archive.archivist.status().lastError())
-                .contains("a tenure that this cluster does not know");
+                .contains("changes that this cluster does not know");
     }
 
     @Test
