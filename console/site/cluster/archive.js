@@ -48,6 +48,9 @@ const LOSS_COLUMNS = [
 
 const NO_ARCHIVE = "The cluster has no archive: nothing can be backed up or restored. Set the key 'archive'.";
 
+const REACH =
+  "These times are for 'stator admin restore'. A table's own recovery window begins when you turn recovery on.";
+
 /** @param {Archive} archive */
 export function archiveWarnings({ State, LostBackups = 0, LostWindows = 0 }) {
   const lost = `Lost: ${counted(LostBackups, 'backup')}, and restore points of ${counted(LostWindows, 'table')}.`;
@@ -89,6 +92,7 @@ export default function ArchivePage() {
               whenEmpty: 'No table has point-in-time recovery or a backup.',
             }),
           ),
+          notice(REACH),
           card(
             'Uploads by node',
             listing({
