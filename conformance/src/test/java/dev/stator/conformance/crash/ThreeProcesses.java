@@ -298,8 +298,13 @@ final class ThreeProcesses {
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")));
     }
 
+    /** A cluster that has just formed may change its leader, so the client retries. */
     void createTable(KeyedTable table) {
-        onceItServes(table::createAndWait);
+        onceItServes(_ -> {
+            try (DynamoDbClient retrying = clientBuilder("alpha").build()) {
+                table.createAndWait(retrying);
+            }
+        });
     }
 
     /** Makes calls through alpha, as soon as the cluster serves. */
