@@ -1,0 +1,61 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.model.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/**
+ * The functions and buckets that the operator has named. Nothing blocks; each outcome comes exactly
+ * once, later and by the caller's owner thread.
+ */
+public interface FunctionPort {
+    /** Returns how many calls a function takes at once; empty if the account has no such one. */
+    OptionalInt concurrency(String accountId, String functionName);
+
+    /** Returns the encoder for this revision of a mapping. */
+    Encoder encoder(Mapping mapping);
+
+    /** Posts one event, made of records from the mapping's encoder. */
+    void invoke(Mapping mapping, List<Bytes> records, Consumer<Invocation> then);
+
+    /** Writes a batch to the mapping's failure bucket. The outcome is the cause of a failure. */
+    void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then);
+
+    interface Encoder {
+        /** Returns a record as it stands in an event; empty if it does not pass the filter. */
+        Optional<Bytes> encode(StreamRecord record);
+    }
+
+    /** What came of a call of a function. A cause is one short line. */
+    sealed interface Invocation {
+        record Succeeded() implements Invocation {}
+
+        /** Only where the mapping reports item failures. The identifiers are not checked. */
+        record ItemsFailed(List<String> identifiers) implements Invocation {}
+
+        /** The function has failed, or may have started and gave no valid answer. */
+        record Failed(String cause) implements Invocation {}
+
+        /** The function has not started, so this uses up no retry. */
+        record NotStarted(String cause) implements Invocation {}
+    }
+
+    /** Records that are given up. */
+    record FailedBatch(
+            String shardId,
+            Reason reason,
+            int invocations,
+            StreamPosition first,
+            StreamPosition last,
+            List<Bytes> records) {
+        public enum Reason {
+            RETRIES_EXHAUSTED,
+            RECORD_AGE_EXCEEDED
+        }
+    }
+
+    record StreamPosition(String sequenceNumber, long createdAtSeconds) {}
+}
