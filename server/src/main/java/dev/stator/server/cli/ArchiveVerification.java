@@ -108,13 +108,18 @@ final class ArchiveVerification {
                     what = nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
                 }
                 case OldTable(var _, TableRecord record) -> {
-                    isSound &= reportLosses(entry, inventory.lossesOf(record));
+                    boolean isComplete =
+                            reportLosses(entry, inventory.lossesOf(record))
+                                    && !inventory.isDamaged(record);
+                    isSound &= isComplete;
                     Moments moments = inventory.momentsOf(record);
                     if (inventory.isBehind(record)
                             && (entry.state() != State.LOST || !moments.isEmpty())) {
                         state = "behind";
                     } else if (entry.state() == State.LEFT_OUT) {
                         state = "left out";
+                    } else if (entry.state() == State.READY && !isComplete) {
+                        state = "damaged";
                     }
                     what =
                             "table %s: %s"

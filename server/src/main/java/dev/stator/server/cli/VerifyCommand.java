@@ -62,6 +62,7 @@ final class VerifyCommand implements Callable<Integer> {
                 .footer(
                         "For an archive, each table and backup is listed with a state:",
                         "  whole       it can be restored",
+                        "  damaged     a part of its recovery window is lost; the times that are listed can be restored",
                         "  behind      its recovery window ends more than 5 minutes before the archive's last write",
                         "  lost        it cannot be restored",
                         "  elsewhere   it can be restored, but is stored in an earlier epoch or another cluster's folder",

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall.ListLosses;
+import dev.stator.model.table.TableId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -59,7 +60,7 @@ public final class ArchiveOperations {
                                         unlessEmpty(epoch.cause()))),
                 archive.status().map(ArchiveOperations::archivist),
                 archive.isChecking(),
-                archive.tables().stream().map(table -> table(table, archive.nowMillis())).toList(),
+                archive.tables().stream().map(table -> table(table, archive)).toList(),
                 archive.nodes().stream().map(ArchiveOperations::node).toList(),
                 archive.status().stream()
                         .flatMap(status -> status.findings().stream())
@@ -91,18 +92,27 @@ public final class ArchiveOperations {
                 time(status.check().checkedMillis()));
     }
 
-    private static ArchiveCall.ArchivedTable table(ArchiveListing.Table table, long nowMillis) {
+    private static ArchiveCall.ArchivedTable table(
+            ArchiveListing.Table table, ArchiveListing archive) {
+        // The archive takes the metadata for empty before the cluster existed.
+        long sinceMillis =
+                table.id().equals(TableId.NONE)
+                        ? archive.epoch().map(ArchiveListing.Epoch::sinceMillis).orElse(0L)
+                        : 0;
         return new ArchiveCall.ArchivedTable(
                 table.name(),
                 unlessEmpty(table.accountId()),
                 TimeUnit.MILLISECONDS.toDays(table.retentionMillis()),
-                table.window().map(window -> window(window, nowMillis)));
+                table.window().map(window -> window(window, sinceMillis, archive.nowMillis())));
     }
 
-    private static ArchiveCall.RestoreWindow window(ArchiveStatus.Window window, long nowMillis) {
+    private static ArchiveCall.RestoreWindow window(
+            ArchiveStatus.Window window, long sinceMillis, long nowMillis) {
+        long sinceMicros =
+                Math.min(TimeUnit.MILLISECONDS.toMicros(sinceMillis), window.latestMicros());
         long lagMillis = nowMillis - TimeUnit.MICROSECONDS.toMillis(window.latestMicros());
         return new ArchiveCall.RestoreWindow(
-                instant(window.earliestMicros()),
+                instant(Math.max(window.earliestMicros(), sinceMicros)),
                 instant(window.latestMicros()),
                 TimeUnit.MILLISECONDS.toSeconds(Math.max(0, lagMillis)),
                 window.gaps().stream().map(ArchiveOperations::gap).toList());

@@ -28,7 +28,10 @@ public final class DirectoryCalls {
     public <T> T make(String name, StoreCalls.Call<T> call) throws IOException {
         abandoned.values().removeIf(isRunning -> !isRunning.get());
         if (abandoned.containsKey(name) || abandoned.size() >= ABANDONED_MAX) {
-            throw new IOException("the directory hangs: an earlier call has not returned");
+            throw new IOException(
+                    "the directory hangs: an earlier call has not returned, so "
+                            + name
+                            + " is not read or written");
         }
         AtomicBoolean isRunning = new AtomicBoolean();
         try {

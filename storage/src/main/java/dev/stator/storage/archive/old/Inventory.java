@@ -111,6 +111,12 @@ public final class Inventory {
         return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
     }
 
+    /** Returns whether damage has taken moments from a table's window in this epoch. */
+    public boolean isDamaged(TableRecord record) {
+        TableHistory history = histories.get(record.id());
+        return history != null && history.isWindowDamaged();
+    }
+
     /**
      * Returns whether the archive has lacked a table's writes for longer than a healthy one does.
      * That includes a table which has never got a moment.

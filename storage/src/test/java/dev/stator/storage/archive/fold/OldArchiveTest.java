@@ -117,6 +117,10 @@ class OldArchiveTest {
                 .latestMicros();
     }
 
+    private boolean isWindowDamaged(OldArchive.View view) {
+        return view.manifest().table(songs.table).orElseThrow().isWindowDamaged();
+    }
+
     private static List<String> latestTexts(OldArchive.View view, OneGroup table)
             throws IOException {
         ArchivedItems items =
@@ -239,8 +243,12 @@ class OldArchiveTest {
         long lost = fold(2, "two");
         String part = names("/layers/").getLast();
         fold(3, "three");
+        try (OldArchive old = open()) {
+            assertThat(isWindowDamaged(read(old))).isFalse();
+        }
         alter(part);
         try (OldArchive old = open()) {
+            assertThat(isWindowDamaged(read(old))).isTrue();
             assertThat(latestMicros(read(old), songs)).isEqualTo(lost - 1);
             assertThat(latestTexts(read(old), songs)).containsExactly("one");
             assertThat(read(old).damage()).singleElement().asString().contains(part);
