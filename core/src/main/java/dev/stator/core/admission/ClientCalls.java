@@ -256,12 +256,16 @@ public final class ClientCalls {
     private void charge(Account account, Lane lane, Arrival arrival, long nowNanos) {
         long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
         CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
+        // A read that waits for a record does no work meanwhile.
+        boolean waits =
+                arrival.call().request() instanceof PartitionRequest.ReadChanges read
+                        && read.waits();
         Begun call =
                 new Begun(
                         account,
                         lane,
                         costNanos,
-                        Math.max(costNanos, lane.expectedNanos),
+                        waits ? 0 : Math.max(costNanos, lane.expectedNanos),
                         nowNanos);
         if (begun.putIfAbsent(name, call) == null) {
             lane.windowNanos += call.inWindowNanos();

@@ -98,6 +98,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
             replica.flush();
         }
         unflushed.clear();
+        shard.parkedReads().flush();
         reports.tellNews(replicas.byGroup());
     }
 

@@ -301,6 +301,7 @@ public final class StorageShard {
                         shard.awake().onTick(now, parts.handOver.mayCampaign()),
                         now);
         shard.pages().onTick(now);
+        shard.parkedReads().onTick(now);
         if (shard.intake().walHasRoomToSpare()) {
             shard.checkpoints().onTick(now);
         }
@@ -321,6 +322,7 @@ public final class StorageShard {
      */
     public long idleNanos(long now) {
         long idle = Math.min(shard.awake().idleNanos(now), shard.leases().idleNanos(now));
+        idle = Math.min(idle, shard.parkedReads().idleNanos(now));
         boolean busy =
                 !shard.checkpoints().isEmpty()
                         || !parts.snapshots.isIdle()

@@ -230,6 +230,11 @@ public final class Partition {
         }
     }
 
+    /** Returns whether the read would find nothing now, but may find the next record. */
+    public boolean isQuiet(PartitionRequest.ReadChanges read) {
+        return streamReads.isQuiet(read, takenLsn);
+    }
+
     /** Proposes what has waited for {@link PartitionHost#flushLater}. */
     public void flush() {
         writes.flush();

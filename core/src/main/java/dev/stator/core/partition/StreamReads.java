@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.format.StreamEntry;
 import dev.stator.core.partition.PartitionHost.Caller;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
@@ -38,5 +39,25 @@ record StreamReads(PartitionHost host, Serving serving, TableRules rules) {
             more = page.offer(host.remembered(lsn));
         }
         host.answer(caller, page.page(committedLsn, 0));
+    }
+
+    /** Returns whether a read would find nothing, in a shard that is open and led here. */
+    boolean isQuiet(PartitionRequest.ReadChanges read, long committedLsn) {
+        long after = read.afterLsn();
+        boolean isOpen =
+                serving.servesAll()
+                        && committedLsn < read.untilLsn()
+                        && rules.openStreamShard()
+                                .filter(open -> open.sinceLsn() <= after)
+                                .isPresent();
+        if (!isOpen || after < host.forgottenLsn() || after > committedLsn) {
+            return false;
+        }
+        for (long lsn = after + 1; lsn <= committedLsn; lsn++) {
+            if (StreamEntry.in(host.remembered(lsn)).isPresent()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

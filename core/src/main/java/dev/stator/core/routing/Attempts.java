@@ -76,6 +76,17 @@ final class Attempts {
         lost.forEach(this::giveUp);
     }
 
+    /** Returns the time until the eldest times out. */
+    long idleNanos(long nowNanos) {
+        return waiting.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.max(0, waiting.values().iterator().next().deadlineNanos - nowNanos);
+    }
+
+    long timeoutNanos() {
+        return timeoutNanos;
+    }
+
     void expire(long nowNanos) {
         while (!waiting.isEmpty()) {
             Map.Entry<Long, Attempt> eldest = waiting.entrySet().iterator().next();

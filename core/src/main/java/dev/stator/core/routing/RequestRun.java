@@ -80,6 +80,9 @@ final class RequestRun extends BindingContext {
     /** A table was used of which no MemDS node could say whether it is still there. */
     private boolean restsOnDoubt;
 
+    /** How long it has waited for a record of a stream. That is no latency. */
+    private long parkedNanos;
+
     private boolean ended;
 
     RequestRun(Router router, RouterCore core, Arrival arrival, boolean again) {
@@ -283,7 +286,9 @@ final class RequestRun extends BindingContext {
         StreamShardRead.Receiver receiver =
                 new StreamShardRead.Receiver() {
                     @Override
-                    public void answered(PartitionResponse.ToReadChanges answered) {
+                    public void answered(
+                            PartitionResponse.ToReadChanges answered, long waitedNanos) {
+                        parkedNanos += waitedNanos;
                         if (answered instanceof PartitionResponse.ChangesRead page
                                 && !arrival.requester().reserve(page.sizeBytes())) {
                             failed(Overload.MEMORY.error());
@@ -369,7 +374,7 @@ final class RequestRun extends BindingContext {
     @Override
     public void answer(ApiResponse response) {
         if (end()) {
-            long nanos = core.nowNanos() - arrival.times().arrivedNanos();
+            long nanos = core.nowNanos() - arrival.times().arrivedNanos() - parkedNanos;
             for (int i = 0; i < foundCount(); i++) {
                 RequestMetering.answered(core.meter(), found(i), operation, response, nanos);
             }

@@ -259,7 +259,7 @@ public final class Router {
      * that it may end.
      */
     public long idleNanos(long nowNanos) {
-        return runs.isEmpty() ? core.idleNanos(nowNanos) : 0;
+        return runs.size() > core.parkedAttempts().size() ? 0 : core.idleNanos(nowNanos);
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -41,6 +42,7 @@ final class RouterCore {
     private final Attempts asks;
     private final Attempts reads;
     private final Attempts writes;
+    private final Attempts parked;
     private Optional<NodeId> adminLeader = Optional.empty();
     private boolean isOverloaded;
 
@@ -56,6 +58,8 @@ final class RouterCore {
         asks = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.askMillis()));
         reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
         writes = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
+        int parkedMillis = ReadChanges.WAIT_MILLIS_MAX + 2 * limits.readMillis();
+        parked = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(parkedMillis));
         directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
         allowances =
                 new Allowances(
@@ -187,6 +191,11 @@ final class RouterCore {
         return write ? writes : reads;
     }
 
+    /** The reads that wait at a leader for a record. They need no ticks until they time out. */
+    Attempts parkedAttempts() {
+        return parked;
+    }
+
     Attempts adminAttempts(boolean change) {
         return change ? writes : reads;
     }
@@ -194,27 +203,31 @@ final class RouterCore {
     /** The call that waits for an answer under this identifier, which then waits no more. */
     Optional<Attempts.Owner> endAttempt(long callId) {
         Attempts.Owner owner = reads.end(callId);
-        return Optional.ofNullable(owner != null ? owner : writes.end(callId));
+        owner = owner != null ? owner : writes.end(callId);
+        return Optional.ofNullable(owner != null ? owner : parked.end(callId));
     }
 
     /** Zero while something waits for an answer, else until something is due. */
     long idleNanos(long nowNanos) {
-        return attempts() > 0 ? 0 : agenda.idleNanos(nowNanos);
+        return attempts() > parked.size()
+                ? 0
+                : Math.min(agenda.idleNanos(nowNanos), parked.idleNanos(nowNanos));
     }
 
     /** Messages that wait for their answers. */
     int attempts() {
-        return asks.size() + reads.size() + writes.size();
+        return asks.size() + reads.size() + writes.size() + parked.size();
     }
 
     void expireAttempts() {
         asks.expire(nowNanos());
         reads.expire(nowNanos());
         writes.expire(nowNanos());
+        parked.expire(nowNanos());
     }
 
     void lost(long callId) {
-        if (!reads.lost(callId) && !writes.lost(callId)) {
+        if (!reads.lost(callId) && !writes.lost(callId) && !parked.lost(callId)) {
             asks.lost(callId);
         }
     }
@@ -223,6 +236,7 @@ final class RouterCore {
         asks.disconnected(node);
         reads.disconnected(node);
         writes.disconnected(node);
+        parked.disconnected(node);
         allowances.disconnected(node);
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  *            shard is not known to have ended, the other nodes as well.
  *            The leader has all that was asked for, or knows that the shard has ended: ends.
  *            It lacks some, or none has the partition, and the shard has ended: GATHERING
+ *            It has no record, and the reader wants to wait: PARKED
+ * PARKED     the leader is asked again, and answers when it has a record. Only now may it be slow,
+ *            so a member that is down costs no more than in any read. Where the wait fails, the
+ *            empty page is the answer
  * GATHERING  every member is asked for what it has, and while they lack some the other nodes as
  *            well: a new member has no changes from before it came, and a former one keeps them.
  *            The best page is the answer
@@ -46,7 +51,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
 
     /** Receives the outcome of a read, exactly once. */
     interface Receiver {
-        void answered(ToReadChanges answer);
+        /**
+         * @param parkedNanos how long the read has waited for a record
+         */
+        void answered(ToReadChanges answer, long parkedNanos);
 
         void failed(ApiError error);
     }
@@ -62,6 +70,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private final List<NodeId> others = new ArrayList<>();
 
     private final ReadChanges request;
+    private final int waitMillis;
     private final boolean exact;
     private final Receiver receiver;
 
@@ -89,8 +98,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
         this.core = core;
         this.client = client;
         this.group = new GroupId(partition.groupId());
-        this.request = request;
-        this.gathered = request;
+        this.request = request.from(request.afterLsn(), 0);
+        this.waitMillis =
+                core.featureLevel() < FeatureLevel.WAITING_READS ? 0 : request.waitMillis();
+        this.gathered = this.request;
         this.exact = exact;
         this.receiver = receiver;
         for (Member member : Members.of(partition)) {
@@ -122,7 +133,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
             gather(request.untilLsn());
         } else if (best != null && !isAwaited(best)) {
             ended = true;
-            receiver.answered(isAtEnd(best) ? endOf(best) : best);
+            receiver.answered(isAtEnd(best) ? endOf(best) : best, 0);
         } else {
             core.backOff(waits++, this::retry);
         }
@@ -213,7 +224,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private void call(NodeId target) {
         asked.add(target);
         long callId = core.partitionAttempts(false).begin(target, this, core.nowNanos());
-        ReadChanges wanted = gathering ? gathered : request;
+        send(target, callId, gathering ? gathered : request);
+    }
+
+    private void send(NodeId target, long callId, ReadChanges wanted) {
         core.send(
                 new Envelope(
                         core.self(),
@@ -230,11 +244,15 @@ final class StreamShardRead implements Question, ReplicaCaller {
         switch (response) {
             case ChangesRead page when !gathering && !lacks(page) -> {
                 ended = true;
-                receiver.answered(page);
+                if (mayPark(page)) {
+                    new Parked(page).call(from);
+                } else {
+                    receiver.answered(page, 0);
+                }
             }
             case StreamShardEnded over -> {
                 ended = true;
-                receiver.answered(over);
+                receiver.answered(over, 0);
             }
             case ChangesRead page -> {
                 if (gathering) {
@@ -262,6 +280,50 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 receiver.failed(Overload.NODE.error());
             }
             default -> callNext();
+        }
+    }
+
+    /** Returns whether the reader wants to wait, and the wait would end before its deadline. */
+    private boolean mayPark(ChangesRead page) {
+        return waitMillis > 0
+                && page.changes().isEmpty()
+                && page.readToLsn() < request.untilLsn()
+                && client.waits(core.nowNanos() + core.parkedAttempts().timeoutNanos());
+    }
+
+    /** The second call to a leader that had no record. */
+    private final class Parked implements ReplicaCaller {
+        private final ChangesRead empty;
+        private final long sinceNanos = core.nowNanos();
+
+        Parked(ChangesRead empty) {
+            this.empty = empty;
+        }
+
+        void call(NodeId leader) {
+            long callId = core.parkedAttempts().begin(leader, this, sinceNanos);
+            send(leader, callId, request.from(empty.readToLsn(), waitMillis));
+        }
+
+        @Override
+        public void answered(NodeId from, PartitionResponse response) {
+            core.storageHealth().answered(from);
+            end(
+                    switch (response) {
+                        case ChangesRead page when !lacks(page) -> page;
+                        case StreamShardEnded over -> over;
+                        default -> empty;
+                    });
+        }
+
+        @Override
+        public void unanswered(NodeId node, boolean certainlyLost) {
+            core.storageHealth().failed(node, core.nowNanos());
+            end(empty);
+        }
+
+        private void end(ToReadChanges answer) {
+            receiver.answered(answer, core.nowNanos() - sinceNanos);
         }
     }
 

@@ -85,7 +85,9 @@ final class MessageLevels {
                     PartitionRequest.Finish _,
                     PartitionRequest.ReadVersion _ ->
                     FIRST;
-            case PartitionRequest.ReadChanges _, PartitionRequest.Expire _ -> STREAMS;
+            case PartitionRequest.ReadChanges read ->
+                    read.waits() ? FeatureLevel.WAITING_READS : STREAMS;
+            case PartitionRequest.Expire _ -> STREAMS;
             case PartitionRequest.FindKeptChanges _ -> NODES_JOIN;
         };
     }

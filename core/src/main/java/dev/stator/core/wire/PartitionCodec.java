@@ -23,6 +23,7 @@ final class PartitionCodec {
     private static final int FIND_KEPT_CHANGES = 9;
     private static final int BLIND_WRITE = 10;
     private static final int WRITE_BATCH = 11;
+    private static final int WAITING_READ_CHANGES = 12;
 
     private static final int PUT = 1;
     private static final int UPDATE = 2;
@@ -181,12 +182,13 @@ final class PartitionCodec {
                             Fields.readKey(reader),
                             Fields.readOptional(reader, ExpressionCodec::readProjection));
             case EXPIRE -> new PartitionRequest.Expire(Fields.readKey(reader), reader.readVarint());
-            case READ_CHANGES ->
+            case READ_CHANGES, WAITING_READ_CHANGES ->
                     new PartitionRequest.ReadChanges(
                             reader.readVarint(),
                             reader.readVarint(),
                             readBounds(reader),
-                            reader.readBoolean());
+                            reader.readBoolean(),
+                            kind == READ_CHANGES ? 0 : reader.readVarint32());
             case FIND_KEPT_CHANGES -> new PartitionRequest.FindKeptChanges();
             case GET ->
                     new PartitionRequest.Get(
@@ -222,11 +224,14 @@ final class PartitionCodec {
     }
 
     private static void write(BinaryWriter writer, PartitionRequest.ReadChanges read) {
-        writer.writeByte(READ_CHANGES);
+        writer.writeByte(read.waits() ? WAITING_READ_CHANGES : READ_CHANGES);
         writer.writeVarint(read.afterLsn());
         writer.writeVarint(read.untilLsn());
         write(writer, read.bounds());
         writer.writeBoolean(read.ofAnyNode());
+        if (read.waits()) {
+            writer.writeVarint(read.waitMillis());
+        }
     }
 
     private static void write(BinaryWriter writer, PageBounds bounds) {

@@ -191,15 +191,37 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      *     its stream shard
      * @param bounds of the page; the change that reaches the bytes is the last one
      * @param ofAnyNode whether a node answers with what it has, and not only a leader
+     * @param waitMillis how long a leader that has no change to tell of may wait for one
      */
-    record ReadChanges(long afterLsn, long untilLsn, PageBounds bounds, boolean ofAnyNode)
+    record ReadChanges(
+            long afterLsn, long untilLsn, PageBounds bounds, boolean ofAnyNode, int waitMillis)
             implements PartitionRequest<ToReadChanges> {
+        /** A longer wait counts as this one. */
+        public static final int WAIT_MILLIS_MAX = 3_000;
+
         /**
          * Asks where the log ends: the answer has no changes and is read to there. What is missing
          * of it is not of the stream shard that is open now.
          */
         public static final ReadChanges OF_END =
                 new ReadChanges(Long.MAX_VALUE, Long.MAX_VALUE, new PageBounds(0, 0), false);
+
+        public ReadChanges {
+            waitMillis = Math.clamp(waitMillis, 0, WAIT_MILLIS_MAX);
+        }
+
+        public ReadChanges(long afterLsn, long untilLsn, PageBounds bounds, boolean ofAnyNode) {
+            this(afterLsn, untilLsn, bounds, ofAnyNode, 0);
+        }
+
+        public boolean waits() {
+            return waitMillis > 0;
+        }
+
+        /** Returns the same read from another position, and with another wait. */
+        public ReadChanges from(long lsn, int millis) {
+            return new ReadChanges(lsn, untilLsn, bounds, ofAnyNode, millis);
+        }
 
         @Override
         public Class<ToReadChanges> answerType() {

@@ -119,6 +119,17 @@ class ClientCallsTest {
     }
 
     @Test
+    void readsThatWaitForARecordTakeNothingOfTheWindow() {
+        add(2, GET, 1);
+        add(1, PartitionRequest.ReadChanges.OF_END.from(1, 3_000), 100);
+        add(1, PartitionRequest.ReadChanges.OF_END, 100);
+
+        beginAll();
+
+        assertThat(takenOf(1)).isEqualTo(100 + 8);
+    }
+
+    @Test
     void anAccountThatIsAloneButForProbesHasNoWindow() {
         add(Waiter.accountOf("canary"), GET, 1);
         add(1, DELETE, 10_000);

@@ -9,10 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.routing.LittleCluster.Client;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ItemChange;
+import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.NotHere;
 import dev.stator.core.wire.PartitionResponse.NotLeader;
@@ -48,6 +52,7 @@ class StreamShardReadTest {
     private final Map<NodeId, ChangesRead> logs = new TreeMap<>();
     private final List<ChangesRead> pages = new ArrayList<>();
     private boolean hasEnded;
+    private int waitMillis;
     private PartitionDescriptor partition = active("orders", 7, 1).partitions().getFirst();
 
     private static ChangesRead page(long missingToLsn, long... lsns) {
@@ -92,7 +97,8 @@ class StreamShardReadTest {
     }
 
     private Client read(long untilLsn, boolean exact) {
-        ReadChanges request = new ReadChanges(SEEN, untilLsn, new PageBounds(100, 1_000), false);
+        ReadChanges request =
+                new ReadChanges(SEEN, untilLsn, new PageBounds(100, 1_000), false, waitMillis);
         Consumer<OperationContext> operation =
                 context ->
                         context.readStreamShard(
@@ -114,6 +120,74 @@ class StreamShardReadTest {
                                     }
                                 });
         return cluster.start(operation);
+    }
+
+    /** B leads and has no record up to the end of its log. Returns the reads that it has parked. */
+    private List<Envelope> readAndWait() {
+        cluster.replica =
+                (node, call) -> {
+                    if (!node.equals(NODE_B)) {
+                        return new NotLeader(Optional.of(NODE_B));
+                    }
+                    return ((ReadChanges) call.request()).waits() ? null : page(0);
+                };
+        waitMillis = 3_000;
+        read(StreamBounds.OPEN, true);
+        return cluster.sent.stream()
+                .filter(sent ->
+                        sent.message() instanceof PartitionCall call
+                                && ((ReadChanges) call.request()).waits())
+                .toList();
+    }
+
+    private void answer(Envelope parked, PartitionResponse response) {
+        long callId = ((PartitionCall) parked.message()).callId();
+        cluster.reply(parked, new PartitionAnswer(callId, response));
+        cluster.settle();
+    }
+
+    @Test
+    void aReadWaitsAtTheLeaderAloneAndNeedsNoTicks() {
+        List<Envelope> parked = readAndWait();
+        assertThat(parked).extracting(sent -> sent.to().node()).containsExactly(NODE_B);
+        int sent = cluster.sent.size();
+
+        assertThat(cluster.idleMillis()).isGreaterThan(500);
+        cluster.advance(3_300);
+        assertThat(pages).isEmpty();
+        assertThat(cluster.sent).hasSize(sent);
+        answer(parked.getFirst(), WHOLE);
+
+        assertThat(pages).containsExactly(WHOLE);
+    }
+
+    @Test
+    void aWaitEndsWithTheShard() {
+        answer(readAndWait().getFirst(), new StreamShardEnded());
+        assertThat(hasEnded).isTrue();
+    }
+
+    @Test
+    void aWaitThatFailsGivesTheEmptyPage() {
+        answer(readAndWait().getLast(), new NotLeader(Optional.empty()));
+        answer(readAndWait().getLast(), LATE);
+        readAndWait();
+        cluster.disconnect(NODE_B);
+        assertThat(pages).containsExactly(page(0), page(0), page(0));
+    }
+
+    @Test
+    void aLeaderThatNeverAnswersEndsTheWaitBeforeTheDeadline() {
+        readAndWait();
+        cluster.advance(4_100);
+        assertThat(pages).containsExactly(page(0));
+    }
+
+    @Test
+    void noWaitIsSentBelowItsFeatureLevel() {
+        cluster.featureLevel = FeatureLevel.WAITING_READS - 1;
+        assertThat(readAndWait()).isEmpty();
+        assertThat(pages).containsExactly(page(0));
     }
 
     @Test

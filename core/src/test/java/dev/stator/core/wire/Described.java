@@ -107,6 +107,7 @@ public final class Described {
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("blind") && Objects.equals(value, false))
+                || (name.equals("waitMillis") && Objects.equals(value, 0))
                 || (name.equals("insights") && Map.of().equals(value))
                 || (List.of("indexUnits", "heldGroups").contains(name) && List.of().equals(value))
                 || (List.of("usage", "tableKeyId", "folded").contains(name)

@@ -53,6 +53,9 @@ class FeatureLevelTest {
         if (Stream.of("blind=", "WriteBatch(", "BatchAnswered(").anyMatch(text::contains)) {
             return FeatureLevel.BLIND_WRITES;
         }
+        if (text.contains("waitMillis=")) {
+            return FeatureLevel.WAITING_READS;
+        }
         if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {
             return FeatureLevel.HELD_COPIES;
         }

@@ -148,6 +148,7 @@ final class ReleasedMessages {
     private static int ofRequest(PartitionRequest<?> request) {
         return switch (request) {
             case PartitionRequest.Write write when write.blind() -> UNRELEASED;
+            case PartitionRequest.ReadChanges read when read.waits() -> UNRELEASED;
             case PartitionRequest.Get _,
                     PartitionRequest.Write _,
                     PartitionRequest.Range _,

@@ -56,6 +56,7 @@ public final class ShardContext {
     private final LogTickets tickets;
     private final AwakeReplicas awake = new AwakeReplicas();
     private final CallRate calls;
+    private final ParkedReads parkedReads;
     private long lastCallId;
     private long nowNanos;
 
@@ -88,6 +89,7 @@ public final class ShardContext {
         this.intake = new Intake(setup.limits(), port, logs);
         this.tickets = new LogTickets(port, intake);
         this.calls = new CallRate(nowNanos);
+        this.parkedReads = new ParkedReads(nowNanos);
     }
 
     /** Sets the time of the event that the shard is about to handle. */
@@ -97,6 +99,10 @@ public final class ShardContext {
 
     public LogPages pages() {
         return pages;
+    }
+
+    public ParkedReads parkedReads() {
+        return parkedReads;
     }
 
     public CallRate calls() {

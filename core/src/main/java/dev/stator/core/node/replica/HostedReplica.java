@@ -222,6 +222,7 @@ public final class HostedReplica
         if (!stopped) {
             group.resign(shard.nowNanos());
             partition().close();
+            storage.wakeReads();
             host.forgetSnapshot(id());
             host.forgetSplits(this);
             host.backlogs().forget(id());
@@ -373,6 +374,7 @@ public final class HostedReplica
     @Override
     public void leadershipLost(Ballot ballot) {
         partition().stopLeading();
+        storage.wakeReads();
         indexes.leadershipChanged();
         host.leadershipChanged(this, ballot, false);
     }

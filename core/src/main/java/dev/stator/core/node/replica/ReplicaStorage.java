@@ -67,6 +67,9 @@ public final class ReplicaStorage implements PartitionHost {
     private final Freshness freshness = new Freshness();
     private Partition partition;
 
+    /** Null until a read of the stream asks to wait. */
+    private @Nullable WaitingReads waitingReads;
+
     /** Whether the store lacks the replica's items. Only a whole snapshot or a split ends that. */
     private boolean isVoid;
 
@@ -228,8 +231,20 @@ public final class ReplicaStorage implements PartitionHost {
         } else if (examined != null && call.request() instanceof PartitionRequest.Write write) {
             partition.handle(
                     caller, write.notBlind()); // The cap is debited by the former size too.
+        } else if (call.request() instanceof PartitionRequest.ReadChanges read && read.waits()) {
+            if (waitingReads == null) {
+                waitingReads = new WaitingReads(shard, replica);
+            }
+            waitingReads.take(caller, read);
         } else {
             partition.handle(caller, call.request());
+        }
+    }
+
+    /** Has the reads that wait for a record look again, after the current events. */
+    void wakeReads() {
+        if (waitingReads != null) {
+            waitingReads.changed();
         }
     }
 
@@ -267,6 +282,7 @@ public final class ReplicaStorage implements PartitionHost {
         shard.port().applyToStore(batch);
         hasLogged |= batch.logged().isPresent();
         host.onTaken(replica, entry.lsn(), batch);
+        wakeReads();
         Urgency urgency = partition.urgency();
         if (urgency != null) {
             hastenStore(urgency);
@@ -388,6 +404,7 @@ public final class ReplicaStorage implements PartitionHost {
         host.forgetSplits(replica);
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
         partition.close();
+        wakeReads();
         group.loseStore();
     }
 

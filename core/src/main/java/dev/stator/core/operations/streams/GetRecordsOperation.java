@@ -134,7 +134,8 @@ public final class GetRecordsOperation {
                         place.afterLsn(),
                         source.untilLsn(),
                         new PageBounds(entriesMax(), MAX_BYTES),
-                        false),
+                        false,
+                        request.waitMillis()),
                 iterator.isPatient(),
                 outcome -> {
                     switch (outcome) {

@@ -8,10 +8,17 @@ import dev.stator.core.operations.context.OperationContext;
  * Reads records of a shard.
  *
  * @param limit records at most
+ * @param waitMillis how long the read may wait for a record where there is none; no client sets it.
+ *     An empty page can come sooner, so a reader must pause after one that came at once
  */
-public record GetRecordsRequest(String shardIterator, int limit) implements ApiRequest {
+public record GetRecordsRequest(String shardIterator, int limit, int waitMillis)
+        implements ApiRequest {
     /** What is taken where the request names none, and the most that it may name. */
     public static final int MAX_LIMIT = 1_000;
+
+    public GetRecordsRequest(String shardIterator, int limit) {
+        this(shardIterator, limit, 0);
+    }
 
     @Override
     public Operation operation() {
