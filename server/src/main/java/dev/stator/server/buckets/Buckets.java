@@ -149,20 +149,23 @@ public final class Buckets {
         return new StartException(new StartFailure.WrongSetting(reason));
     }
 
+    /** Returns whether the account may use a bucket, which need not exist. It does not block. */
+    public boolean allows(String accountId, String bucket) {
+        return accounts.isEmpty()
+                ? accountId.equals(Credential.DEFAULT_ACCOUNT_ID)
+                : accounts.getOrDefault(bucket, List.of()).contains(accountId);
+    }
+
     /**
      * Returns a bucket that the account may use. A refusal does not tell whether the bucket exists.
      */
     public Bucket open(String accountId, BucketPath path) throws BucketException {
-        List<String> allowed =
-                accounts.isEmpty()
-                        ? List.of(Credential.DEFAULT_ACCOUNT_ID)
-                        : accounts.getOrDefault(path.bucket(), List.of());
-        if (!allowed.contains(accountId)) {
+        if (!allows(accountId, path.bucket())) {
             throw BucketException.denied(
                     "Access Denied: the key 'buckets' of the server's configuration does not give the bucket '%s' to account %s"
                             .formatted(path.bucket(), accountId));
         }
-        if (!path.owner().map(allowed::contains).orElse(true)) {
+        if (!path.owner().map(owner -> allows(owner, path.bucket())).orElse(true)) {
             throw BucketException.denied(
                     "Access Denied: S3BucketOwner is not an account of the bucket '"
                             + path.bucket()

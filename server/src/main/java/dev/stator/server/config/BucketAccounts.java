@@ -51,7 +51,7 @@ final class BucketAccounts {
         return text;
     }
 
-    private static List<String> accountsOf(List<String> words) {
+    static List<String> accountsOf(List<String> words) {
         List<String> accounts = words.stream().map(String::strip).toList();
         for (String account : accounts) {
             if (!ACCOUNT.matcher(account).matches()) {

@@ -21,16 +21,16 @@ public final class CredentialsFile {
     private static final int SECRET_LENGTH_MAX = 256;
     private static final int SESSION_TOKEN_LENGTH_MAX = 4096;
 
+    static final Function<String, String> ACCESS_KEY_FORM =
+            visible("an access key id", ACCESS_KEY_LENGTH_MAX);
+    static final Function<String, String> SECRET_FORM =
+            visible("a secret access key", SECRET_LENGTH_MAX);
+
     private static final NestedKey<String> ACCESS_KEY_ID =
             NestedKey.text(
-                    "accessKeyId",
-                    visible("an access key id", ACCESS_KEY_LENGTH_MAX),
-                    "The access key ID, of up to 128 characters.");
+                    "accessKeyId", ACCESS_KEY_FORM, "The access key ID, of up to 128 characters.");
     private static final NestedKey<String> SECRET_ACCESS_KEY =
-            NestedKey.text(
-                    "secretAccessKey",
-                    visible("a secret access key", SECRET_LENGTH_MAX),
-                    "Its secret, of up to 256 characters.");
+            NestedKey.text("secretAccessKey", SECRET_FORM, "Its secret, of up to 256 characters.");
     private static final NestedKey<String> ACCOUNT =
             NestedKey.text(
                             "account",

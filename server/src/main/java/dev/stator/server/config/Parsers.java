@@ -184,6 +184,14 @@ public final class Parsers {
                         + TypedText.hostAdvice(text));
     }
 
+    /** The rest of a URL may hold a token. */
+    static String serverOf(URI url) {
+        return url.getScheme()
+                + "://"
+                + url.getHost()
+                + (url.getPort() < 0 ? "" : ":" + url.getPort());
+    }
+
     static List<URI> webhooks(List<String> urls) {
         if (urls.size() > WEBHOOKS_MAX) {
             throw new ConfigException("at most " + WEBHOOKS_MAX + " URLs are allowed");

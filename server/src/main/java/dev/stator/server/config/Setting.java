@@ -262,7 +262,7 @@ public final class Setting<T> {
     public static final Setting<Optional<URI>> ARCHIVE_ENDPOINT =
             key("archiveEndpoint", Parser.text("URL", Parsers::s3Endpoint))
                     .flag("--archive-endpoint")
-                    .shownAs(Setting::serverOf)
+                    .shownAs(Parsers::serverOf)
                     .help("The URL of the S3 server that has the archive's bucket.")
                     .optional("AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, else Amazon S3");
     public static final Setting<Optional<String>> ARCHIVE_PROFILE =
@@ -325,7 +325,7 @@ public final class Setting<T> {
                                     (top, key, _) -> BucketAccounts.read(top, key)))
                     .notSecret()
                     .help(
-                            "The buckets that accounts may use for exports and imports, 1,000 at most. An S3 server requires this key.")
+                            "The buckets that accounts may use for exports, imports and the failed batches of triggers, 1,000 at most. An S3 server requires this key.")
                     .orElse(Map.of(), "account 123456789012 may use every folder");
     public static final Setting<Optional<String>> BUCKET_PROFILE =
             key("bucketProfile", Parsers.S3_NAME)
@@ -343,6 +343,31 @@ public final class Setting<T> {
                     .notSecret()
                     .help("path or host: which part of the URL names a bucket.")
                     .optional("path if bucketStore is a URL");
+
+    // ---- The functions of triggers
+
+    public static final Setting<Map<String, FunctionEntry>> FUNCTIONS =
+            key(
+                            "functions",
+                            Parser.structured(
+                                    FunctionEntry.KEYS,
+                                    (top, key, _) -> FunctionEntry.read(top, key)))
+                    .shownAs(functions ->
+                            functions.values().stream()
+                                    .map(entry -> "\n  " + entry)
+                                    .sorted()
+                                    .collect(Collectors.joining()))
+                    .help(
+                            "The functions that triggers may invoke, 1,000 at most. Give every router the same list.")
+                    .orElse(Map.of(), "none");
+    public static final Setting<Optional<URI>> LAMBDA_ENDPOINT =
+            key("lambdaEndpoint", Parser.text("URL", FunctionEntry::endpointOf))
+                    .flag("--lambda-endpoint")
+                    .only(Command.START)
+                    .shownAs(Parsers::serverOf)
+                    .help(
+                            "Let the triggers of every account invoke any function at URL/2015-03-31/functions/NAME/invocations, one call at a time and for up to 1 minute. A name in the key 'functions' uses its entry instead.")
+                    .optional();
 
     private final Declaration<?> declared;
     private final Parser<T> parser;
@@ -481,19 +506,11 @@ public final class Setting<T> {
                 .collect(Collectors.joining());
     }
 
-    /** The rest of a URL may hold a token. */
-    private static String serverOf(URI url) {
-        return url.getScheme()
-                + "://"
-                + url.getHost()
-                + (url.getPort() < 0 ? "" : ":" + url.getPort());
-    }
-
     private static String placeOf(BucketStore store) {
         return switch (store) {
             case BucketStore.Directory(Path path) -> path.toString();
             case BucketStore.Server(var endpoint) ->
-                    endpoint.map(Setting::serverOf).orElse("s3://");
+                    endpoint.map(Parsers::serverOf).orElse("s3://");
         };
     }
 

@@ -1,0 +1,157 @@
+package dev.stator.server.config;
+
+import dev.stator.interchange.TypedText;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A function that triggers may invoke: an entry of the key {@code functions}.
+ *
+ * @param url may hold a password or a token, and is never printed
+ * @param signingKey signs each call
+ */
+public record FunctionEntry(
+        String name,
+        URI url,
+        List<String> accounts,
+        int concurrency,
+        Duration timeout,
+        Optional<Credential> signingKey) {
+    /** Lambda's names, with a version or an alias. None has a slash, a dot or a percent sign. */
+    static final Pattern NAME_FORM = Pattern.compile("[\\w-]{1,64}(:(\\$LATEST|[\\w-]{1,128}))?");
+
+    static final int DEFAULT_CONCURRENCY = 1;
+    static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int FUNCTIONS_MAX = 1_000;
+    private static final int CONCURRENCY_MAX = 100;
+    private static final Duration TIMEOUT_MAX = Duration.ofMinutes(15);
+
+    private static final NestedKey<String> NAME =
+            NestedKey.text("name", FunctionEntry::nameOf, "The FunctionName that mappings use.");
+    private static final NestedKey<URI> URL =
+            NestedKey.text(
+                    "url",
+                    FunctionEntry::urlOf,
+                    "Post events to this URL. USER:PASSWORD@HOST uses basic authentication.");
+    private static final NestedKey<List<String>> ACCOUNTS =
+            NestedKey.words(
+                    "accounts",
+                    BucketAccounts::accountsOf,
+                    "The accounts whose mappings may invoke the function.");
+    private static final NestedKey<Integer> CONCURRENCY =
+            NestedKey.text(
+                            "concurrency",
+                            Parsers.number("CALLS", 1, CONCURRENCY_MAX).ofFlag(),
+                            "How many calls the function takes at once, 100 at most.")
+                    .orElse(DEFAULT_CONCURRENCY, "1");
+    private static final NestedKey<Duration> TIMEOUT =
+            NestedKey.text(
+                            "timeout",
+                            FunctionEntry::timeoutOf,
+                            "A call fails after this time, from 1s to 15m.")
+                    .orElse(DEFAULT_TIMEOUT, "1m");
+    private static final NestedKey<Optional<String>> ACCESS_KEY_ID =
+            NestedKey.text(
+                            "accessKeyId",
+                            CredentialsFile.ACCESS_KEY_FORM,
+                            "Sign each call with this key, by Signature Version 4 for the service lambda.")
+                    .optional();
+    private static final NestedKey<Optional<String>> SECRET_ACCESS_KEY =
+            NestedKey.text("secretAccessKey", CredentialsFile.SECRET_FORM, "Its secret.")
+                    .optional();
+    static final List<NestedKey<?>> KEYS =
+            List.of(NAME, URL, ACCOUNTS, CONCURRENCY, TIMEOUT, ACCESS_KEY_ID, SECRET_ACCESS_KEY);
+
+    static Optional<Map<String, FunctionEntry>> read(ConfigSection top, String key) {
+        Map<String, FunctionEntry> all = new HashMap<>();
+        for (ConfigSection section : top.sections(key, FUNCTIONS_MAX)) {
+            NestedKey.refuseOthers(section, KEYS);
+            FunctionEntry entry =
+                    new FunctionEntry(
+                            NAME.in(section),
+                            URL.in(section),
+                            ACCOUNTS.in(section),
+                            CONCURRENCY.in(section),
+                            TIMEOUT.in(section),
+                            signingKeyOf(section));
+            if (all.put(entry.name, entry) != null) {
+                throw section.refuse(
+                        NAME.key(), "'" + entry.name + "' is the name of another function");
+            }
+        }
+        return all.isEmpty() ? Optional.empty() : Optional.of(Map.copyOf(all));
+    }
+
+    private static Optional<Credential> signingKeyOf(ConfigSection section) {
+        Optional<String> id = ACCESS_KEY_ID.in(section);
+        Optional<String> secret = SECRET_ACCESS_KEY.in(section);
+        if (id.isPresent() != secret.isPresent()) {
+            throw section.missing((id.isPresent() ? SECRET_ACCESS_KEY : ACCESS_KEY_ID).key());
+        }
+        if (id.isPresent() && URL.in(section).getUserInfo() != null) {
+            throw section.refuse(ACCESS_KEY_ID.key(), "contradicts the password in url");
+        }
+        return id.map(given ->
+                new Credential(given, secret.orElseThrow(), Credential.DEFAULT_ACCOUNT_ID));
+    }
+
+    private static String nameOf(String text) {
+        if (!NAME_FORM.matcher(text).matches()) {
+            throw new ConfigException(
+                    "'"
+                            + text
+                            + "' is not a function's name, which has 1 to 64 of A-Z, a-z, 0-9, _ and -");
+        }
+        return text;
+    }
+
+    /** A refusal does not repeat the URL, which may hold a secret. */
+    private static URI urlOf(String text) {
+        try {
+            URI url = new URI(text);
+            boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+            if (isHttp && url.getHost() != null && url.getPort() <= Endpoint.PORT_MAX) {
+                return URI.create(url.toASCIIString());
+            }
+        } catch (URISyntaxException _) {
+            // The refusal below names the form.
+        }
+        throw new ConfigException(
+                "expected a URL such as http://10.0.0.9:3002" + TypedText.hostAdvice(text));
+    }
+
+    static URI endpointOf(String text) {
+        URI url = urlOf(text);
+        if (url.getRawQuery() != null || url.getRawFragment() != null) {
+            throw new ConfigException("expected a URL without ? and #");
+        }
+        return url;
+    }
+
+    private static Duration timeoutOf(String text) {
+        if (!text.matches("[1-9][0-9]{0,2}[sm]")
+                || Parsers.period(text).compareTo(TIMEOUT_MAX) > 0) {
+            throw new ConfigException("'" + text + "' is not a time from 1s to 15m");
+        }
+        return Parsers.period(text);
+    }
+
+    @Override
+    public String toString() {
+        return "%s: %s, accounts %s, concurrency %d, timeout %d s, %s"
+                .formatted(
+                        name,
+                        Parsers.serverOf(url),
+                        accounts,
+                        concurrency,
+                        timeout.toSeconds(),
+                        signingKey.isPresent() ? "signed" : "not signed");
+    }
+}
