@@ -24,11 +24,13 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToRange;
 import dev.stator.core.wire.Quotas;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -53,7 +55,12 @@ final class RequestRun extends BindingContext {
             ApiRequest request,
             Caller caller,
             Times times,
-            WaitingClient client) {}
+            WaitingClient client) {
+        /** The number spares the requests of clients a comparison of strings. */
+        boolean isOfSystem() {
+            return client.account() == Waiter.PROBES && caller.accountId().equals(SystemAccount.ID);
+        }
+    }
 
     /** When a request arrived, and by when it must be answered. */
     record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
@@ -93,7 +100,11 @@ final class RequestRun extends BindingContext {
         this.again = again;
         this.tolls =
                 new RequestTolls(
-                        core, operation, arrival.caller().region(), arrival.times().wallMillis());
+                        core,
+                        operation,
+                        arrival.caller().region(),
+                        arrival.times().wallMillis(),
+                        arrival.isOfSystem());
     }
 
     Arrival arrival() {
@@ -315,8 +326,8 @@ final class RequestRun extends BindingContext {
     public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
         transaction.writes().forEach(write -> checkItemCall(write.table()));
         Answer<WriteOutcome> answer = new Answer<>(then);
-        TransactionWait<WriteOutcome> wait =
-                new TransactionWait<>(
+        DetachedWait<WriteOutcome> wait =
+                new DetachedWait<>(
                         answer,
                         new WriteOutcome.Failed(Failures.TRANSACTION_OUTCOME_UNKNOWN, false));
         if (ask(wait, answer)) {
@@ -334,8 +345,8 @@ final class RequestRun extends BindingContext {
     public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
         transaction.reads().forEach(read -> checkItemCall(read.table()));
         Answer<ReadOutcome> answer = new Answer<>(then);
-        TransactionWait<ReadOutcome> wait =
-                new TransactionWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
+        DetachedWait<ReadOutcome> wait =
+                new DetachedWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
         if (ask(wait, answer)) {
             TransactionToll toll = TransactionToll.of(core, tolls, transaction);
             Client client = new TransactionClient(toll);
@@ -553,31 +564,6 @@ final class RequestRun extends BindingContext {
                 return new Reply.Failed(Overload.MEMORY.error(), true);
             }
             return reply;
-        }
-    }
-
-    /** Waits for a transaction, which goes on when the request is given up. */
-    private static final class TransactionWait<T> implements Question, Consumer<T> {
-        private final Consumer<T> answer;
-        private final T late;
-        private boolean ended;
-
-        TransactionWait(Consumer<T> answer, T late) {
-            this.answer = answer;
-            this.late = late;
-        }
-
-        @Override
-        public void accept(T outcome) {
-            if (!ended) {
-                ended = true;
-                answer.accept(outcome);
-            }
-        }
-
-        @Override
-        public void expire() {
-            accept(late);
         }
     }
 

@@ -32,9 +32,19 @@ final class RequestTolls {
     private final String region;
     private final long wallMillis;
     private final boolean isBatch;
+
+    /** The cluster's own tables are never throttled. */
+    private final boolean isExempt;
+
     private boolean isAdmitted;
 
-    RequestTolls(RouterCore core, Operation operation, String region, long wallMillis) {
+    RequestTolls(
+            RouterCore core,
+            Operation operation,
+            String region,
+            long wallMillis,
+            boolean isExempt) {
+        this.isExempt = isExempt;
         this.core = core;
         this.region = region;
         this.wallMillis = wallMillis;
@@ -53,6 +63,10 @@ final class RequestTolls {
                                 || core.throttling().modeOf(table) != ThrottlingMode.OFF)
                 ? (PartitionRequest<R>) write.notBlind()
                 : request;
+    }
+
+    boolean isExempt() {
+        return isExempt;
     }
 
     Toll newToll() {
@@ -107,7 +121,7 @@ final class RequestTolls {
 
         /** Returns whether the call must be {@linkplain #admit admitted} before it is sent. */
         boolean isLimited() {
-            return core.throttling().modeOf(table) != ThrottlingMode.OFF;
+            return !isExempt && core.throttling().modeOf(table) != ThrottlingMode.OFF;
         }
 
         /** Calls one of the two, unless the call fails while it waits for tokens. */

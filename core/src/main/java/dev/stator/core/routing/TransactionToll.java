@@ -86,7 +86,9 @@ final class TransactionToll {
 
     private void add(Action action) {
         actions.put(new Spot(action.table.id(), action.key), action);
-        toll.add(action.table, action.table.id(), action.least, action.change.isPresent());
+        if (!tolls.isExempt()) {
+            toll.add(action.table, action.table.id(), action.least, action.change.isPresent());
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.stator.model.expression.Operand;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
@@ -37,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  * is made again.
  */
 public final class TransactionLedger {
-    /** Not the form of an account's number, so that no client can have it. */
-    public static final String ACCOUNT = "stator";
+    public static final String ACCOUNT = SystemAccount.ID;
 
     public static final String TABLE = "transactions";
 

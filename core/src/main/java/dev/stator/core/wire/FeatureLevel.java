@@ -165,6 +165,9 @@ public final class FeatureLevel {
     /** Routers forward operators' calls to auto-admin as they are. */
     public static final int FORWARDED_CALLS = 10;
 
+    /** A hidden table holds event source mappings, and routers deliver their records. */
+    public static final int TRIGGERS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

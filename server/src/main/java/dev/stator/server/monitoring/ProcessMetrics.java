@@ -4,6 +4,7 @@ import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.server.config.Endpoint;
@@ -147,6 +148,7 @@ public final class ProcessMetrics {
             }
             node.tables().stream()
                     .filter(table -> !CanaryAccount.owns(table))
+                    .filter(table -> !SystemAccount.isTriggersTable(table))
                     .forEach(table -> name(table, names));
         }
         lags.forEach((index, each) -> {

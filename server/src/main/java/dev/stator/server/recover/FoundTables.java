@@ -5,6 +5,7 @@ import dev.stator.core.autoadmin.records.SystemTables;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.transactions.LedgerRecord;
 import dev.stator.model.table.CanaryAccount;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -37,7 +38,7 @@ final class FoundTables implements TableSource {
             TableDescriptor table = record.table();
             addIds(record, named);
             groups.add(table);
-            if (CanaryAccount.owns(table)) {
+            if (CanaryAccount.owns(table) || SystemAccount.isTriggersTable(table)) {
                 continue;
             }
             List<Piece> pieces = groups.piecesOf(table.id().value());

@@ -9,6 +9,8 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
+import dev.stator.model.table.SystemAccount;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -117,7 +119,7 @@ final class ArchivedTables {
 
     private boolean follow(TableRecord record) {
         PointInTimeRecovery recovery = record.table().settings().recovery();
-        boolean isImplied = archivesAll && !CanaryAccount.owns(record.table());
+        boolean isImplied = archivesAll && !isExempt(record.table());
         if (recovery == null && !isImplied && !isPinned(record.id())) {
             forget(record.id());
             return false;
@@ -156,13 +158,18 @@ final class ArchivedTables {
         return table.equals(TableId.NONE) ? !isEmpty() : byId.containsKey(table);
     }
 
-    /** Returns whether a group is known to belong to a global index or to the canaries' table. */
+    /** No restore uses these tables. A restored table has a new stream, and so no mappings. */
+    private static boolean isExempt(TableDescriptor table) {
+        return CanaryAccount.owns(table) || SystemAccount.isTriggersTable(table);
+    }
+
+    /** Returns whether a group is known to belong to a global index or to an exempt table. */
     boolean isNeverArchived(GroupId group) {
         return records.tableOf(group)
                 .flatMap(records::find)
                 .map(TableRecord::table)
                 .filter(table ->
-                        (CanaryAccount.owns(table) && !contains(table.id()))
+                        (isExempt(table) && !contains(table.id()))
                                 || table.schema().globalIndexes().stream()
                                         .flatMap(index -> index.placement().partitions().stream())
                                         .anyMatch(
