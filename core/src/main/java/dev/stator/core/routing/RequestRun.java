@@ -1,15 +1,16 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.metering.PageCharge;
-import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.BindingContext;
 import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
+import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.transactions.Client;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
@@ -24,13 +25,11 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToRange;
 import dev.stator.core.wire.Quotas;
-import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -48,23 +47,6 @@ import org.jspecify.annotations.Nullable;
  * nothing: the answer that the table is gone is held back until no other question is open.
  */
 final class RequestRun extends BindingContext {
-    /** A request as it arrived, the number-th of its router. */
-    record Arrival(
-            long number,
-            Router.Requester requester,
-            ApiRequest request,
-            Caller caller,
-            Times times,
-            WaitingClient client) {
-        /** The number spares the requests of clients a comparison of strings. */
-        boolean isOfSystem() {
-            return client.account() == Waiter.PROBES && caller.accountId().equals(SystemAccount.ID);
-        }
-    }
-
-    /** When a request arrived, and by when it must be answered. */
-    record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
-
     private static final PartitionResponse.Page EMPTY_PAGE =
             new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
 
@@ -137,6 +119,16 @@ final class RequestRun extends BindingContext {
     @Override
     public boolean leadersCountIndexes() {
         return core.throttling().isAvailable();
+    }
+
+    @Override
+    public int featureLevel() {
+        return core.featureLevel();
+    }
+
+    @Override
+    public TriggerRules triggerRules() {
+        return router.triggerRules();
     }
 
     @Override
@@ -374,6 +366,23 @@ final class RequestRun extends BindingContext {
         NodePoll poll = new NodePoll(core, router.place().askedFor(request), answer);
         if (ask(poll, answer)) {
             poll.start(request);
+        }
+    }
+
+    @Override
+    public void runInternally(
+            String accountId,
+            Operation other,
+            Consumer<OperationContext> start,
+            Consumer<ApiResponse> answered,
+            Consumer<ApiError> failed) {
+        Answer<Runnable> answer = new Answer<>(Runnable::run);
+        InternalRequest request =
+                new InternalRequest(other, start, arrival.requester(), answer, answered, failed);
+        if (ask(request, answer)) {
+            mayHaveWritten |= !other.isReadOnly();
+            Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, region());
+            core.agenda().next(() -> router.arrive(request, request, caller, arrivedAtMillis()));
         }
     }
 

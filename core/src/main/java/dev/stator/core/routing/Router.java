@@ -4,6 +4,7 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.transactions.Transactions;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -93,6 +94,7 @@ public final class Router {
     private final Map<Long, RequestRun> runs = new LinkedHashMap<>();
 
     private long arrivals;
+    private TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
 
     /**
      * @param seed of the jitter of waits and of call identifiers; another one in each run of the
@@ -128,6 +130,11 @@ public final class Router {
         core.directory().flushEvery(nanos);
     }
 
+    /** Event source mappings may use this from now on. */
+    public void use(TriggerRules rules) {
+        triggerRules = rules;
+    }
+
     /** A request arrived at the given times. */
     public void start(
             Requester requester,
@@ -137,20 +144,25 @@ public final class Router {
             long wallMillis) {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
+        arrive(requester, request, caller, wallMillis);
+        core.agenda().finish();
+    }
+
+    /** Starts a request within the present event. */
+    void arrive(Requester requester, ApiRequest request, Caller caller, long wallMillis) {
         long account = Waiter.accountOf(caller.accountId());
         core.setOverloaded(requester.meetsOverload());
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         start(
-                new RequestRun.Arrival(
+                new Arrival(
                         ++arrivals,
                         requester,
                         request,
                         caller,
-                        new RequestRun.Times(wallMillis, core.nowNanos(), deadline),
+                        new Arrival.Times(wallMillis, core.nowNanos(), deadline),
                         new WaitingClient(
                                 account, deadline, core.retries().of(account), requester)),
                 false);
-        core.agenda().finish();
     }
 
     /** Asks the control plane on behalf of an operator. */
@@ -199,7 +211,7 @@ public final class Router {
         core.agenda().finish();
     }
 
-    private void start(RequestRun.Arrival arrival, boolean again) {
+    private void start(Arrival arrival, boolean again) {
         RequestRun run = new RequestRun(this, core, arrival, again);
         runs.put(arrival.number(), run);
         run.step(run::start);
@@ -318,6 +330,10 @@ public final class Router {
     /** What its transactions are about. */
     public Transactions.Activity transactionActivity() {
         return transactions.activity();
+    }
+
+    TriggerRules triggerRules() {
+        return triggerRules;
     }
 
     Authorizer authorizer() {

@@ -12,6 +12,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
+import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
@@ -166,6 +167,11 @@ final class FakeCluster {
         record Failure(ApiError error) implements Ending {}
     }
 
+    int featureLevel = FeatureLevel.HIGHEST;
+
+    /** Runs before each request that an operation runs itself. */
+    Consumer<Operation> beforeInternal = _ -> {};
+
     /** Runs a request that must be answered. */
     <R extends ApiResponse> R run(ApiRequest request, Class<R> type) {
         return switch (end(request)) {
@@ -183,11 +189,15 @@ final class FakeCluster {
     }
 
     Ending end(ApiRequest request) {
-        Running running = new Running(request.operation());
-        running.step(() -> request.start(running));
+        return end(request.operation(), request::start);
+    }
+
+    private Ending end(Operation operation, Consumer<OperationContext> start) {
+        Running running = new Running(operation);
+        running.step(() -> start.accept(running));
         while (running.ending == null) {
             if (running.questions.isEmpty()) {
-                throw new AssertionError("neither ended nor waiting: " + request);
+                throw new AssertionError("neither ended nor waiting: " + operation);
             }
             running.step(
                     reversed ? running.questions.removeLast() : running.questions.removeFirst());
@@ -288,6 +298,37 @@ final class FakeCluster {
         @Override
         public boolean leadersCountIndexes() {
             return false;
+        }
+
+        @Override
+        public int featureLevel() {
+            return featureLevel;
+        }
+
+        /** Every function but "unknown" and the bucket "failed" are given; "bad" is no pattern. */
+        @Override
+        public TriggerRules triggerRules() {
+            return new TriggerRules(
+                    (_, name) -> !name.equals("unknown"),
+                    (_, name) -> name.equals("failed"),
+                    pattern -> Optional.of("no pattern").filter(_ -> pattern.equals("bad")));
+        }
+
+        /** This cluster has one account, which then holds the system's tables too. */
+        @Override
+        public void runInternally(
+                String accountId,
+                Operation other,
+                Consumer<OperationContext> start,
+                Consumer<ApiResponse> answered,
+                Consumer<ApiError> failed) {
+            questions.add(() -> {
+                beforeInternal.accept(other);
+                switch (FakeCluster.this.end(other, start)) {
+                    case Ending.Answer(ApiResponse response) -> answered.accept(response);
+                    case Ending.Failure(ApiError error) -> failed.accept(error);
+                }
+            });
         }
 
         @Override

@@ -63,6 +63,15 @@ public final class SigV4Verifier {
      * @throws ApiException if that cannot be told
      */
     public CallerIdentity verify(SignedMessage message) {
+        return verify(message, null);
+    }
+
+    /**
+     * Tells the same for a request of another service.
+     *
+     * @param service null for that of the keys
+     */
+    public CallerIdentity verify(SignedMessage message, @Nullable String service) {
         QueryString query = QueryString.of(message.uri());
         Signature signature = Signature.of(message, query);
         if (ofCanaries != null && signature.credential().startsWith(CanaryKey.CREDENTIAL_START)) {
@@ -81,13 +90,17 @@ public final class SigV4Verifier {
         }
         checkAlgorithm(signature);
         CredentialScope scope = CredentialScope.parse(signature.credential());
-        checkScope(scope, signature.date(), keys);
+        checkScope(scope, signature.date(), keys, service == null ? keys.service : service);
         CredentialStore.AccessKey key =
                 keys.store.find(scope.accessKeyId()).orElseThrow(SessionToken::invalid);
         checkSignature(message, query, signedHeaders, new Claim(signature, scope, key.secret()));
         SessionToken.check(message, query, key.session(), now);
         return new CallerIdentity(
                 key.accountId(), scope.accessKeyId(), scope.region(), key.operates());
+    }
+
+    public boolean isPermissive() {
+        return keys == null;
     }
 
     /** Returns the account of an access key, without proof that a request is of it. */
@@ -109,7 +122,7 @@ public final class SigV4Verifier {
         }
     }
 
-    private static void checkScope(CredentialScope scope, String date, Keys keys) {
+    private static void checkScope(CredentialScope scope, String date, Keys keys, String service) {
         List<String> wrong = new ArrayList<>(0);
         boolean regionAccepted =
                 keys.region.map(scope.region()::equals).orElse(!scope.region().isEmpty());
@@ -117,8 +130,8 @@ public final class SigV4Verifier {
             wrong.add(
                     "Credential should be scoped to a valid region, not '" + scope.region() + "'.");
         }
-        if (!scope.service().equals(keys.service)) {
-            wrong.add("Credential should be scoped to correct service: '" + keys.service + "'.");
+        if (!scope.service().equals(service)) {
+            wrong.add("Credential should be scoped to correct service: '" + service + "'.");
         }
         if (!scope.terminator().equals(TERMINATOR)) {
             wrong.add(

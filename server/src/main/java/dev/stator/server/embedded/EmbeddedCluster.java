@@ -13,6 +13,7 @@ import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Functions;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.formation.Genesis;
@@ -112,15 +113,16 @@ public final class EmbeddedCluster implements RunningServer {
             List<ClusterNode> cluster = genesis.nodes();
             Routers routers =
                     new Routers(
-                            cluster.getFirst().node(),
-                            cluster,
-                            config.access(),
-                            true,
-                            this::sendOfRouter,
-                            () -> RouterClocks.of(clock.get()),
-                            throttling,
-                            () -> FeatureLevel.HIGHEST,
-                            memory);
+                                    cluster.getFirst().node(),
+                                    cluster,
+                                    config.access(),
+                                    true,
+                                    this::sendOfRouter,
+                                    () -> RouterClocks.of(clock.get()),
+                                    throttling,
+                                    () -> FeatureLevel.HIGHEST,
+                                    memory)
+                            .offering(Functions.of(config.settings()), buckets);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =

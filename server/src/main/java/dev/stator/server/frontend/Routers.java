@@ -2,6 +2,7 @@ package dev.stator.server.frontend;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
@@ -14,7 +15,9 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Recipients;
 import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CallerIdentity;
+import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Functions;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
@@ -27,6 +30,7 @@ import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
 import dev.stator.server.transport.Transport;
+import dev.stator.server.triggers.EventFilter;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -75,6 +79,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
 
     private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
     private final ProcessMeter meter;
+    private volatile TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
 
     /**
      * @param node the node whose zone the routers are in
@@ -101,6 +106,17 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.throttling = throttling;
         this.featureLevel = featureLevel;
         this.meter = new ProcessMeter(byInstance.values(), memory.tableHistoryBytes());
+    }
+
+    /** Lets event source mappings use these. To be called before the first request. */
+    public Routers offering(Functions functions, Optional<Buckets> buckets) {
+        triggerRules =
+                new TriggerRules(
+                        (account, name) -> functions.find(account, name).isPresent(),
+                        (account, name) ->
+                                buckets.filter(it -> it.allows(account, name)).isPresent(),
+                        EventFilter::problemOf);
+        return this;
     }
 
     public ProcessMeter meter() {
@@ -181,11 +197,12 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 instance,
                 _ ->
                         new RouterRunner(
-                                place,
-                                transport,
-                                loop,
-                                clocks.get(),
-                                instance == SEED ? _ -> {} : meter::add));
+                                        place,
+                                        transport,
+                                        loop,
+                                        clocks.get(),
+                                        instance == SEED ? _ -> {} : meter::add)
+                                .using(triggerRules));
     }
 
     /**

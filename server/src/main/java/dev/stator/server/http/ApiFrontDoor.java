@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,9 +80,11 @@ final class ApiFrontDoor {
      * Verifies the first request of a connection ahead of its turn, so that it joins its account's
      * queue.
      */
-    void identify(Sender sender, HttpRequest request, Body body) {
+    void identify(Exchange exchange, HttpRequest request, Body body) {
         try {
-            sender.verified(verify(request, RequestTarget.of(request), body).accountId());
+            exchange.sender()
+                    .verified(
+                            verify(exchange, request, RequestTarget.of(request), body).accountId());
         } catch (ApiException refused) {
             LOG.debug("A request waits apart, and is refused in its turn: {}", refused.error());
         }
@@ -89,8 +92,13 @@ final class ApiFrontDoor {
 
     /** Lets a request count for its operation, even if its body is never parsed. */
     static void noteOperation(Exchange exchange, HttpRequest request) {
-        if (request.method().equals(HttpMethod.POST) && RequestTarget.of(request).isRoot()) {
+        RequestTarget target = RequestTarget.of(request);
+        if (request.method().equals(HttpMethod.POST) && target.isRoot()) {
             operationOf(request).ifPresent(exchange::isOf);
+        } else if (!request.method().equals(HttpMethod.OPTIONS) && LambdaRoute.isOfLambda(target)) {
+            exchange.asksLambda();
+            LambdaRoute.find(request.method(), target)
+                    .ifPresent(route -> exchange.isOf(route.operation()));
         }
     }
 
@@ -107,10 +115,13 @@ final class ApiFrontDoor {
             return;
         }
         boolean reads = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-        if (method.equals(HttpMethod.POST)) {
+        if (exchange.isOfLambda()) {
+            handleCall(exchange, request, target, body);
+            return;
+        } else if (method.equals(HttpMethod.POST)) {
             boolean json = ContentTypes.isJson(request.headers().get(HttpHeaderNames.CONTENT_TYPE));
             if (body.length() == 0 || json) {
-                handlePost(exchange, request, target, body);
+                handleCall(exchange, request, target, body);
                 return;
             }
         } else if (reads && target.isRoot()) {
@@ -137,10 +148,13 @@ final class ApiFrontDoor {
 
     /**
      * A browser sends an Origin with every POST, and a probe tells a page nothing. So SDKs, tools
-     * and load balancers may call the server by any name.
+     * and load balancers may call the server by any name. A page that reads mappings sends no
+     * Origin, but it has no key where keys are checked.
      */
-    private static boolean mayComeFromPage(
-            Exchange exchange, HttpMethod method, RequestTarget target) {
+    private boolean mayComeFromPage(Exchange exchange, HttpMethod method, RequestTarget target) {
+        if (exchange.isOfLambda() && exchange.origin() == null) {
+            return method.equals(HttpMethod.GET) && verifier.isPermissive();
+        }
         return exchange.origin() != null
                 || !(method.equals(HttpMethod.POST)
                         || target.isRoot()
@@ -149,14 +163,14 @@ final class ApiFrontDoor {
 
     /** An SDK shows the reason only if it comes as an error of the API. */
     private static void refuseHost(Exchange exchange, HttpMethod method) {
-        if (method.equals(HttpMethod.POST)) {
+        if (method.equals(HttpMethod.POST) || exchange.isOfLambda()) {
             exchange.fail(new ApiError.AccessDenied(HostNames.REFUSAL));
         } else {
             exchange.respond(HttpResponses.forbidden(exchange, HostNames.REFUSAL));
         }
     }
 
-    private void handlePost(
+    private void handleCall(
             Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
         try {
             if (!target.isRoot() && convertsFile(exchange, request, target, sent)) {
@@ -168,6 +182,10 @@ final class ApiFrontDoor {
                             sent,
                             bodyBytesMax,
                             exchange.reservation().forParsing(sent.length()));
+            if (exchange.isOfLambda()) {
+                handler.handle(lambdaCall(exchange, request, target, new Bodies(sent, body)));
+                return;
+            }
             ApiCall call = call(exchange, request, target, new Bodies(sent, body));
             if (target.isRoot()) {
                 handler.handle(call);
@@ -194,7 +212,7 @@ final class ApiFrontDoor {
         }
         exchange.closeToOtherOrigins();
         browsers.refuseOtherOrigins(request, target);
-        exchange.sender().verified(verify(request, target, sent).accountId());
+        exchange.sender().verified(verify(exchange, request, target, sent).accountId());
         console.get().convert(exchange, conversion.get(), sent);
         return true;
     }
@@ -211,16 +229,11 @@ final class ApiFrontDoor {
             throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
         }
         exchange.isOf(operation.get());
-        // A browser may remember a preflight from before the setting changed.
-        boolean isUnlisted = exchange.origin() != null && exchange.allowedOrigin() == null;
-        if (isUnlisted || operation.get().isForOperators()) {
-            exchange.closeToOtherOrigins();
-            browsers.refuseOtherOrigins(request, target);
-        }
+        checkOrigin(exchange, request, target, operation.get());
 
         CallerIdentity caller;
         try {
-            caller = verify(request, target, sent);
+            caller = verify(exchange, request, target, sent);
             if (operation.get().isForOperators() && !caller.operates()) {
                 throw new ApiException(NO_OPERATOR);
             }
@@ -234,14 +247,51 @@ final class ApiFrontDoor {
         ParseMemory memory = exchange.reservation().forParsing(sent.length());
         ApiRequest read =
                 json.read(operation.get(), body.bytes(), body.offset(), body.length(), memory);
-        exchange.isFrom(caller.accountId(), read);
-        if (exchange.writes(operation.get()) && exchange.followsPause()) {
-            throw new ApiException(Overload.PAUSE.error());
-        }
+        admit(exchange, operation.get(), caller, read);
         return new ApiCall(addressed(read, target.host()), caller, exchange);
     }
 
-    private CallerIdentity verify(HttpRequest request, RequestTarget target, Body sent) {
+    private ApiCall lambdaCall(
+            Exchange exchange, HttpRequest request, RequestTarget target, Bodies bodies) {
+        LambdaRoute route =
+                LambdaRoute.find(request.method(), target)
+                        .orElseThrow(() -> new ApiException(LambdaRoute.UNKNOWN));
+        checkOrigin(exchange, request, target, route.operation());
+        CallerIdentity caller = verify(exchange, request, target, bodies.sent);
+        exchange.sender().verified(caller.accountId());
+        Body body = bodies.plain;
+        ApiRequest read =
+                json.readLambda(
+                        route.operation(),
+                        route.members(target),
+                        body.length() == 0
+                                ? ByteBuffer.wrap(ResponseHead.ascii("{}"))
+                                : ByteBuffer.wrap(body.bytes(), body.offset(), body.length()),
+                        exchange.reservation().forParsing(bodies.sent.length()));
+        admit(exchange, route.operation(), caller, read);
+        return new ApiCall(read, caller, exchange);
+    }
+
+    private void checkOrigin(
+            Exchange exchange, HttpRequest request, RequestTarget target, Operation operation) {
+        // A browser may remember a preflight from before the setting changed.
+        boolean isUnlisted = exchange.origin() != null && exchange.allowedOrigin() == null;
+        if (isUnlisted || operation.isForOperators()) {
+            exchange.closeToOtherOrigins();
+            browsers.refuseOtherOrigins(request, target);
+        }
+    }
+
+    private static void admit(
+            Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest read) {
+        exchange.isFrom(caller.accountId(), read);
+        if (exchange.writes(operation) && exchange.followsPause()) {
+            throw new ApiException(Overload.PAUSE.error());
+        }
+    }
+
+    private CallerIdentity verify(
+            Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
         return verifier.verify(
                 new SignedMessage(
                         request.method().name(),
@@ -249,7 +299,8 @@ final class ApiFrontDoor {
                         request.headers(),
                         sent.bytes(),
                         sent.offset(),
-                        sent.length()));
+                        sent.length()),
+                exchange.isOfLambda() ? LambdaRoute.SERVICE : null);
     }
 
     /** Who asks for the address of the service has to be told the one that was used. */

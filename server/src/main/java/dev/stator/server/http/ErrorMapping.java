@@ -18,11 +18,11 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
     static ErrorMapping of(ApiError error) {
         return switch (error) {
             case ApiError.InternalServerError _ ->
-                    server(
+                    withStatus(
                             HttpResponseStatus.INTERNAL_SERVER_ERROR,
                             SERVICE + "InternalServerError");
             case ApiError.ServiceUnavailable _ ->
-                    server(
+                    withStatus(
                             HttpResponseStatus.SERVICE_UNAVAILABLE,
                             "com.amazon.coral.availability#ServiceUnavailableException");
             case ApiError.Validation _ -> client("com.amazon.coral.validate#ValidationException");
@@ -86,7 +86,34 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
         };
     }
 
-    private static ErrorMapping server(HttpResponseStatus status, String type) {
+    /** Lambda's API tells errors apart by their statuses too, and its types have no namespace. */
+    static ErrorMapping ofLambda(ApiError error) {
+        ErrorMapping plain = of(error);
+        String type = plain.type.substring(plain.type.indexOf('#') + 1);
+        return switch (error) {
+            case ApiError.Validation _, ApiError.LimitExceeded _ ->
+                    client("InvalidParameterValueException");
+            case ApiError.Serialization _ -> client("InvalidRequestContentException");
+            case ApiError.DuplicateItem _ ->
+                    withStatus(HttpResponseStatus.CONFLICT, "ResourceConflictException");
+            case ApiError.Throttling _ ->
+                    withStatus(HttpResponseStatus.TOO_MANY_REQUESTS, "TooManyRequestsException");
+            case ApiError.ResourceNotFound _, ApiError.UnknownOperation _ ->
+                    new ErrorMapping(HttpResponseStatus.NOT_FOUND, type, "Message");
+            case ApiError.InternalServerError _, ApiError.ServiceUnavailable _ ->
+                    new ErrorMapping(plain.status, "ServiceException", "Message");
+            case ApiError.AccessDenied _,
+                    ApiError.MissingAuthenticationToken _,
+                    ApiError.IncompleteSignature _,
+                    ApiError.InvalidSignature _,
+                    ApiError.UnrecognizedClient _,
+                    ApiError.ExpiredToken _ ->
+                    new ErrorMapping(HttpResponseStatus.FORBIDDEN, type, plain.messageMember);
+            default -> capital(type);
+        };
+    }
+
+    private static ErrorMapping withStatus(HttpResponseStatus status, String type) {
         return new ErrorMapping(status, type, "message");
     }
 

@@ -45,6 +45,7 @@ final class Exchange extends MeasuredRequest {
     private @Nullable String allowedOrigin;
     private boolean keepAlive;
     private boolean readiness;
+    private boolean isOfLambda;
 
     /** Whether a failure comes from the account's own load, or from its short timeout. */
     private boolean isOfAccount;
@@ -89,6 +90,15 @@ final class Exchange extends MeasuredRequest {
     /** The request only asks whether requests can be served. */
     void asksReadiness() {
         readiness = true;
+    }
+
+    /** The request is of Lambda's API, and gets its statuses and errors. */
+    void asksLambda() {
+        isOfLambda = true;
+    }
+
+    boolean isOfLambda() {
+        return isOfLambda;
     }
 
     boolean isAboutReadiness() {

@@ -255,7 +255,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         ApiFrontDoor.noteOperation(exchange, request);
         if (assembly.refusal() == null) {
             if (!sender.isVerified() && exchange.operation() != null && loop.turns().hasBacklog()) {
-                server.frontDoor().identify(sender, request, assembly.body());
+                server.frontDoor().identify(exchange, request, assembly.body());
             }
             RequestKind kind =
                     RequestKind.of(

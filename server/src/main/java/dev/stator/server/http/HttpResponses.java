@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -26,6 +27,7 @@ final class HttpResponses {
     private static final byte[] CONTENT_TYPE = ascii("content-type: ");
     private static final byte[] CONTENT_ENCODING = ascii("content-encoding: ");
     private static final byte[] ALLOW_ORIGIN = ascii("access-control-allow-origin: ");
+    private static final byte[] ERROR_TYPE = ascii("x-amzn-ErrorType: ");
     private static final byte[] VARY = ascii("vary: ");
     private static final byte[] ORIGIN = ascii("Origin");
     private static final byte[] EXPOSE_HEADERS = ascii("access-control-expose-headers: ");
@@ -66,7 +68,11 @@ final class HttpResponses {
         ByteBuf body = roomFor(INITIAL_BYTES, allocator);
         try {
             json.write(answer, new ByteBufOutputStream(body));
-            return json(HttpResponseStatus.OK, exchange, body);
+            HttpResponseStatus status =
+                    exchange.isOfLambda()
+                            ? LambdaRoute.successOf(Objects.requireNonNull(exchange.operation()))
+                            : HttpResponseStatus.OK;
+            return json(status, exchange, body);
         } catch (RuntimeException bug) {
             body.release();
             throw bug;
@@ -79,7 +85,8 @@ final class HttpResponses {
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     response(HttpResponseStatus.SERVICE_UNAVAILABLE, exchange, text(NOT_READY)));
         }
-        ErrorMapping mapping = ErrorMapping.of(error);
+        ErrorMapping mapping =
+                exchange.isOfLambda() ? ErrorMapping.ofLambda(error) : ErrorMapping.of(error);
         Operation operation = exchange.operation();
         Optional<ErrorReason> reason =
                 operation != null && operation.isForOperators()
@@ -93,7 +100,10 @@ final class HttpResponses {
                     mapping.messageMember(),
                     reason,
                     new ByteBufOutputStream(body));
-            return pausing(mapping.status(), json(mapping.status(), exchange, body));
+            Response response = pausing(mapping.status(), json(mapping.status(), exchange, body));
+            return exchange.isOfLambda()
+                    ? response.with(ERROR_TYPE, ascii(mapping.type()))
+                    : response;
         } catch (RuntimeException bug) {
             body.release();
             throw bug;

@@ -3,12 +3,15 @@ package dev.stator.server.json;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonParsers;
 import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JacksonException;
@@ -86,6 +89,26 @@ public final class ApiJson {
                 throw RequestReader.malformed();
             }
             throw refused;
+        }
+    }
+
+    /**
+     * Reads a request of Lambda's API.
+     *
+     * @param ofRoute the members in its path and query
+     * @throws ApiException as {@link #read} does
+     */
+    public ApiRequest readLambda(
+            Operation operation, List<Json.Member> ofRoute, ByteBuffer body, ParseMemory memory) {
+        byte[] text = body.array();
+        int offset = body.arrayOffset() + body.position();
+        try (JsonParser parser = parser(text, offset, body.remaining())) {
+            return MappingReader.read(
+                    operation,
+                    new RequestReader(parser, text, offset, body.remaining(), memory),
+                    ofRoute);
+        } catch (JacksonException notJson) {
+            throw RequestReader.malformed();
         }
     }
 

@@ -35,6 +35,7 @@ import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.mappings.MappingRequest;
 import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.DescribeEndpointsRequest;
@@ -51,6 +52,7 @@ import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.core.transfer.TransferSpec.Kind;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -78,6 +80,7 @@ final class OperationCodecs {
         addTagsAndPolicies();
         addStreams();
         addInsights();
+        addMappings();
         addWriter(UnbuiltResponse.class, UnbuiltCodec::write);
         writers.put(
                 OperatorResponse.class,
@@ -85,6 +88,8 @@ final class OperationCodecs {
         for (Operation operation : Operation.values()) {
             if (UnbuiltRequest.isUnbuilt(operation)) {
                 readers.put(operation, in -> UnbuiltCodec.read(operation, in));
+            } else if (operation.isOfLambda()) {
+                readers.put(operation, in -> MappingReader.read(operation, in, List.of()));
             } else if (operation.isForOperators()) {
                 readers.put(operation, in -> OperatorCodec.read(operation, in));
             }
@@ -307,6 +312,14 @@ final class OperationCodecs {
                 InsightsCodec::readList,
                 ListContributorInsightsResponse.class,
                 InsightsCodec::write);
+    }
+
+    private void addMappings() {
+        addWriter(
+                MappingRequest.Described.class, (it, out) -> MappingWriter.write(it.stored(), out));
+        addWriter(MappingRequest.Listed.class, MappingWriter::writeListed);
+        addWriter(MappingRequest.Tags.class, MappingWriter::writeTags);
+        addWriter(MappingRequest.Tagged.class, NO_BODY);
     }
 
     private void addStreams() {

@@ -24,6 +24,7 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.canary.Canaries;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Functions;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -273,16 +274,19 @@ final class NodeProcess implements RunningServer {
             Transport transport,
             KnownThrottling throttling) {
         return new Routers(
-                self,
-                nodes.present().nodes(),
-                config.access(),
-                false,
-                envelope ->
-                        sendOfRouter(FeatureLevel.ofRouter(envelope, levels.inForce()), transport),
-                () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
-                throttling,
-                levels::inForce,
-                memory);
+                        self,
+                        nodes.present().nodes(),
+                        config.access(),
+                        false,
+                        envelope ->
+                                sendOfRouter(
+                                        FeatureLevel.ofRouter(envelope, levels.inForce()),
+                                        transport),
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
+                        throttling,
+                        levels::inForce,
+                        memory)
+                .offering(Functions.of(config.settings()), buckets);
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {

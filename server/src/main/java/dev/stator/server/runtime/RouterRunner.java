@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
@@ -111,6 +112,12 @@ public final class RouterRunner {
                 .map(MILLISECONDS::toNanos)
                 .ifPresent(router::flushCachesEvery);
         scheduleTick();
+    }
+
+    /** To be called before the first request. */
+    public RouterRunner using(TriggerRules rules) {
+        router.use(rules);
+        return this;
     }
 
     private void scheduleTick() {

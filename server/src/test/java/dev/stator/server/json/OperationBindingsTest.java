@@ -17,6 +17,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.XxHash64;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.replication.NodeId;
 import dev.stator.server.runtime.LocalRequester;
 import java.io.IOException;
@@ -101,6 +102,10 @@ class OperationBindingsTest {
         run(
                 row,
                 (caller, operation, action, resource) -> {
+                    if (caller.accountId().equals(SystemAccount.ID)) {
+                        assertThat(caller.accessKeyId()).isEqualTo(Caller.INTERNAL_KEY);
+                        return;
+                    }
                     assertThat(caller).isEqualTo(CALLER);
                     assertThat(operation).isEqualTo(row.operation());
                     seen.add(

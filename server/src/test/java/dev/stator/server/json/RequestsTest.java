@@ -453,7 +453,8 @@ class RequestsTest {
     @Test
     void everyOperationHasItsTarget() {
         for (Operation operation : Operation.values()) {
-            assertThat(Operation.forTarget(operation.target())).contains(operation);
+            assertThat(Operation.forTarget(operation.target()))
+                    .isEqualTo(Optional.of(operation).filter(it -> !it.isOfLambda()));
         }
         assertThat(Operation.forTarget("DynamoDB_20120810.Other")).isEmpty();
         assertThat(Operation.forTarget("PutItem")).isEmpty();

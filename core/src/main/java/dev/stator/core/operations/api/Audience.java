@@ -8,6 +8,9 @@ enum Audience {
     /** Every account, through the API of DynamoDB Streams. */
     STREAM_CLIENTS("DynamoDBStreams_20120810."),
 
+    /** Every account, through the API of Lambda. Its routes name the operations. */
+    LAMBDA_CLIENTS(""),
+
     /** The operators of the cluster. The service has no such API. */
     OPERATORS("StatorAdmin_20261221.");
 

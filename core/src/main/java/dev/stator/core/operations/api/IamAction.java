@@ -19,12 +19,19 @@ public record IamAction(String name) {
     public static final IamAction PARTIQL_UPDATE = dynamodb("PartiQLUpdate");
     public static final IamAction PARTIQL_DELETE = dynamodb("PartiQLDelete");
 
+    public static final IamAction INVOKE_FUNCTION = lambda("InvokeFunction");
+    public static final IamAction PUT_OBJECT = new IamAction("s3:PutObject");
+
     public boolean isOfMembers() {
         return name.isEmpty();
     }
 
     static IamAction dynamodb(String name) {
         return new IamAction("dynamodb:" + name);
+    }
+
+    static IamAction lambda(String name) {
+        return new IamAction("lambda:" + name);
     }
 
     static IamAction stator(String name) {

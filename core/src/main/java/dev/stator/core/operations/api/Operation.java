@@ -1,10 +1,12 @@
 package dev.stator.core.operations.api;
 
 import static dev.stator.core.operations.api.Audience.CLIENTS;
+import static dev.stator.core.operations.api.Audience.LAMBDA_CLIENTS;
 import static dev.stator.core.operations.api.Audience.OPERATORS;
 import static dev.stator.core.operations.api.Audience.STREAM_CLIENTS;
 import static dev.stator.core.operations.api.IamAction.OF_MEMBERS;
 import static dev.stator.core.operations.api.IamAction.dynamodb;
+import static dev.stator.core.operations.api.IamAction.lambda;
 import static dev.stator.core.operations.api.IamAction.stator;
 import static dev.stator.core.operations.api.Metering.BATCH;
 import static dev.stator.core.operations.api.Metering.ITEMS;
@@ -167,6 +169,38 @@ public enum Operation {
     CANCEL_BULK_OPERATION(
             "CancelBulkOperation", CLIENTS, dynamodb("CancelBulkOperation"), WRITE, NONE),
 
+    CREATE_EVENT_SOURCE_MAPPING(
+            "CreateEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("CreateEventSourceMapping"),
+            WRITE,
+            NONE),
+    GET_EVENT_SOURCE_MAPPING(
+            "GetEventSourceMapping", LAMBDA_CLIENTS, lambda("GetEventSourceMapping"), READ, NONE),
+    LIST_EVENT_SOURCE_MAPPINGS(
+            "ListEventSourceMappings",
+            LAMBDA_CLIENTS,
+            lambda("ListEventSourceMappings"),
+            READ,
+            NONE),
+    UPDATE_EVENT_SOURCE_MAPPING(
+            "UpdateEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("UpdateEventSourceMapping"),
+            WRITE,
+            NONE),
+    DELETE_EVENT_SOURCE_MAPPING(
+            "DeleteEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("DeleteEventSourceMapping"),
+            WRITE,
+            NONE),
+    // The prefix keeps these apart from DynamoDB's in metrics.
+    LAMBDA_LIST_TAGS("LambdaListTags", LAMBDA_CLIENTS, lambda("ListTags"), READ, NONE),
+    LAMBDA_TAG_RESOURCE("LambdaTagResource", LAMBDA_CLIENTS, lambda("TagResource"), WRITE, NONE),
+    LAMBDA_UNTAG_RESOURCE(
+            "LambdaUntagResource", LAMBDA_CLIENTS, lambda("UntagResource"), WRITE, NONE),
+
     LIST_NODES("ListNodes", OPERATORS, stator("ListNodes"), READ, NONE),
     LIST_GROUPS("ListGroups", OPERATORS, stator("ListGroups"), READ, NONE),
     LIST_PARTITIONS("ListPartitions", OPERATORS, stator("ListPartitions"), READ, NONE),
@@ -201,7 +235,9 @@ public enum Operation {
 
     static {
         for (Operation operation : values()) {
-            BY_TARGET.put(operation.target(), operation);
+            if (!operation.isOfLambda()) {
+                BY_TARGET.put(operation.target(), operation);
+            }
         }
     }
 
@@ -244,6 +280,11 @@ public enum Operation {
 
     public boolean isForOperators() {
         return audience == OPERATORS;
+    }
+
+    /** Whether it is of Lambda's API, and so has a route in place of a target. */
+    public boolean isOfLambda() {
+        return audience == LAMBDA_CLIENTS;
     }
 
     public IamAction action() {

@@ -69,6 +69,26 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
+    public int featureLevel() {
+        return batch.featureLevel();
+    }
+
+    @Override
+    public TriggerRules triggerRules() {
+        return batch.triggerRules();
+    }
+
+    @Override
+    public void runInternally(
+            String accountId,
+            Operation operation,
+            Consumer<OperationContext> start,
+            Consumer<ApiResponse> answered,
+            Consumer<ApiError> failed) {
+        throw new IllegalStateException("a member of a batch runs no other request");
+    }
+
+    @Override
     public Operation operation() {
         return batch.operation();
     }

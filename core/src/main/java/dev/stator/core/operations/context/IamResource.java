@@ -7,7 +7,12 @@ import dev.stator.core.wire.StreamName;
  * is its {@link TableReference}.
  */
 public sealed interface IamResource
-        permits TableReference, IamResource.OfTable, IamResource.GlobalTable, IamResource.Wildcard {
+        permits TableReference,
+                IamResource.OfTable,
+                IamResource.GlobalTable,
+                IamResource.OfLambda,
+                IamResource.Bucket,
+                IamResource.Wildcard {
     /**
      * Returns the ARN that a policy has to match. The region of a request's own ARN is left out of
      * it, since several regions can name one table of this cluster.
@@ -63,6 +68,30 @@ public sealed interface IamResource
                     + callerAccountId
                     + ":global-table/"
                     + name;
+        }
+    }
+
+    /** A function or an event source mapping of the caller. */
+    record OfLambda(String type, String name) implements IamResource {
+        public static OfLambda function(String name) {
+            return new OfLambda("function", name);
+        }
+
+        public static OfLambda mapping(String uuid) {
+            return new OfLambda("event-source-mapping", uuid);
+        }
+
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return String.join(
+                    ":", TableReference.arn("lambda", region), callerAccountId, type, name);
+        }
+    }
+
+    record Bucket(String name) implements IamResource {
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return TableReference.arnPrefix("s3", region) + "::" + name;
         }
     }
 

@@ -42,6 +42,11 @@ public interface OperationContext {
     /** Whether the answer to a write tells its units in the indexes; not below feature level 9. */
     boolean leadersCountIndexes();
 
+    /** The feature level that is in force. */
+    int featureLevel();
+
+    TriggerRules triggerRules();
+
     Operation operation();
 
     /** Binds a resource with the action of the operation's row. */
@@ -134,6 +139,19 @@ public interface OperationContext {
      * the router's own node comes first.
      */
     void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then);
+
+    /**
+     * Runs another request on this router, with the key of the server itself. It binds its own
+     * resources, and goes on if this request ends first.
+     *
+     * @param start that of the other request
+     */
+    void runInternally(
+            String accountId,
+            Operation operation,
+            Consumer<OperationContext> start,
+            Consumer<ApiResponse> answered,
+            Consumer<ApiError> failed);
 
     /** Goes on after a pause, unless the request has ended by then. */
     void after(long nanos, Runnable then);

@@ -7,7 +7,7 @@ import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiException;
 
 /** The ARNs of streams: that of the table, and the label of the stream. */
-final class StreamArns {
+public final class StreamArns {
     private static final String STREAM = IamResource.Kind.STREAM.infix();
 
     private StreamArns() {}
@@ -22,7 +22,7 @@ final class StreamArns {
      *
      * @throws ApiException if it names no stream, or one that the caller can not reach
      */
-    static StreamName parse(String arn, OperationContext context) {
+    public static StreamName parse(String arn, OperationContext context) {
         int end = arn.indexOf(STREAM);
         if (end < 0 || !arn.startsWith("arn:")) {
             throw invalid();

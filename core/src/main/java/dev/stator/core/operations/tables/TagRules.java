@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What tags must look like (API reference, Tag). A request that breaks a rule for one tag changes
  * none.
  */
-final class TagRules {
+public final class TagRules {
     static final int MAX_TAGS = 50;
     private static final int MAX_KEY_CHARS = 128;
     private static final int MAX_VALUE_CHARS = 256;
@@ -22,7 +22,7 @@ final class TagRules {
     private TagRules() {}
 
     /** Tags by key, as a request gives them. */
-    static SequencedMap<String, String> newTags(List<Tag> tags) {
+    public static SequencedMap<String, String> newTags(List<Tag> tags) {
         SequencedMap<String, String> byKey = new LinkedHashMap<>();
         for (Tag tag : tags) {
             String key = checkKey(tag.key());
@@ -45,7 +45,7 @@ final class TagRules {
     }
 
     /** Checks keys of tags that are to be taken away. */
-    static void checkKeys(List<String> keys) {
+    public static void checkKeys(List<String> keys) {
         keys.forEach(TagRules::checkKey);
         checkCount(keys.size());
     }
@@ -70,7 +70,7 @@ final class TagRules {
                                 || PUNCTUATION.indexOf(c) >= 0);
     }
 
-    static void checkCount(int count) {
+    public static void checkCount(int count) {
         if (count > MAX_TAGS) {
             throw ApiException.validation(
                     "Number of Tags exceed the current limit for the provided ResourceArn");

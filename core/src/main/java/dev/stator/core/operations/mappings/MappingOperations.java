@@ -1,0 +1,312 @@
+package dev.stator.core.operations.mappings;
+
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.operations.mappings.MappingRequest.Described;
+import dev.stator.core.operations.tables.TagRules;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.triggers.MappingStore;
+import dev.stator.core.triggers.MappingStore.Outcome;
+import dev.stator.core.triggers.StoredMapping;
+import dev.stator.core.triggers.StoredMapping.State;
+import dev.stator.core.triggers.TriggerTable;
+import dev.stator.core.triggers.TriggerTable.ItemKey;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardChoice;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs one request of Lambda's API. A change only writes the mapping's item: the consumer follows
+ * it a moment later, and the state tells when it has.
+ */
+final class MappingOperations {
+    /** The pauses of a request add up to this at most, well within a router's deadline. */
+    private static final long PAUSES_MILLIS_MAX = 3_000;
+
+    private static final long PAUSE_MILLIS_MIN = 5;
+    private static final long PAUSE_MILLIS_MAX = 400;
+
+    private static final List<Operation> STREAM_READS =
+            List.of(Operation.DESCRIBE_STREAM, Operation.GET_SHARD_ITERATOR, Operation.GET_RECORDS);
+
+    private static final ApiError NOT_FOUND =
+            new ApiError.ResourceNotFound("The resource you requested does not exist.");
+    private static final ApiError DELETING =
+            new ApiError.ResourceInUse("The event source mapping is being deleted.");
+    private static final ApiError CONTENDED =
+            new ApiError.Throttling(
+                    "Too many event source mappings are being changed at once. Nothing was done; try again.");
+    private static final ApiError NO_TABLE_YET =
+            new ApiError.ServiceUnavailable(
+                    "The table of event source mappings is being created. Nothing was done; try again.");
+    private static final ApiError TOO_MANY =
+            new ApiError.LimitExceeded(
+                    "An account can have at most %d event source mappings."
+                            .formatted(MappingStore.MAPPINGS_PER_ACCOUNT_MAX));
+
+    private final OperationContext context;
+    private final TriggerTable table;
+    private final MappingStore store;
+    private long pausedMillis;
+
+    MappingOperations(OperationContext context) {
+        this.context = context;
+        table =
+                new TriggerTable((account, request, answered, failed) ->
+                        context.runInternally(
+                                account, request.operation(), request::start, answered, failed));
+        store = new MappingStore(table);
+    }
+
+    void create(MappingRequest.Create request) {
+        String arn = request.eventSourceArn();
+        StreamName stream = LambdaArns.stream(arn, context);
+        Mapping.StartingPosition position =
+                request.startingPosition()
+                        .orElseThrow(
+                                () -> ApiException.validation("StartingPosition must be given"));
+        SequencedMap<String, String> tags = TagRules.newTags(request.tags());
+        context.bind(IamResource.Wildcard.ALL);
+        if (!tags.isEmpty()) {
+            context.bind(Operation.LAMBDA_TAG_RESOURCE.action(), IamResource.OfLambda.mapping("*"));
+        }
+        bindReads(stream);
+        request.settings().check(context);
+        if (context.featureLevel() < FeatureLevel.TRIGGERS) {
+            throw new ApiException(FeatureLevel.notYet(FeatureLevel.TRIGGERS));
+        }
+        String tableArn = arn.substring(0, arn.indexOf(IamResource.Kind.STREAM.infix()));
+        Mapping mapping =
+                new Mapping(
+                        request.uuid(),
+                        context.accountId(),
+                        TableReference.parse(tableArn).region(),
+                        stream,
+                        position,
+                        request.settings().applyTo(SettingsChange.DEFAULTS, context),
+                        1);
+        context.callAdmin(
+                new AdminRequest.DescribeStreamShards(
+                        context.accountId(), stream, StreamShardChoice.NONE),
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Stream _, AdminResponse.NamedStream _ ->
+                                insert(StoredMapping.created(mapping, tags, nowMillis()));
+                        case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
+                                throw ApiException.validation("Stream not found: " + arn);
+                        case AdminResponse.Failed(ApiError error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
+    }
+
+    /** A mapping has no role of its own, so its caller must be allowed to read the stream. */
+    private void bindReads(StreamName stream) {
+        STREAM_READS.forEach(read -> context.bind(read.action(), IamResource.of(stream)));
+    }
+
+    private void insert(StoredMapping created) {
+        Runnable again = () -> insert(created);
+        Runnable awaitTable = () -> pause(created, again, NO_TABLE_YET);
+        store.save(
+                Optional.empty(),
+                created,
+                outcome -> saved(outcome, created, new Described(created), again),
+                error -> {
+                    if (error instanceof ApiError.ResourceNotFound) {
+                        table.create(awaitTable, _ -> awaitTable.run()); // Another may be first.
+                    } else {
+                        context.fail(error);
+                    }
+                });
+    }
+
+    void get(String uuid) {
+        context.bind(IamResource.OfLambda.mapping(uuid));
+        find(uuid, found -> context.answer(new Described(found)));
+    }
+
+    void listTags(String arn) {
+        String uuid = LambdaArns.mapping(arn, context);
+        context.bind(IamResource.OfLambda.mapping(uuid));
+        find(uuid, found -> context.answer(new MappingRequest.Tags(found.tags())));
+    }
+
+    void update(String uuid, SettingsChange change) {
+        context.bind(IamResource.OfLambda.mapping(uuid));
+        change.check(context);
+        modify(uuid, before -> updated(before, change), Described::new);
+    }
+
+    private StoredMapping updated(StoredMapping before, SettingsChange change) {
+        refuseDeleting(before);
+        bindReads(before.mapping().stream());
+        MappingSettings settings = change.applyTo(before.mapping().settings(), context);
+        State transition = State.UPDATING;
+        if (settings.isEnabled() != before.mapping().settings().isEnabled()) {
+            transition = settings.isEnabled() ? State.ENABLING : State.DISABLING;
+        }
+        return before.revised(settings, transition, nowMillis());
+    }
+
+    void delete(String uuid) {
+        context.bind(IamResource.OfLambda.mapping(uuid));
+        modify(
+                uuid,
+                before ->
+                        before.isDeleting()
+                                ? before
+                                : before.revised(
+                                        before.mapping().settings(), State.DELETING, nowMillis()),
+                Described::new);
+    }
+
+    void tag(String arn, List<Tag> added, List<String> removed) {
+        String uuid = LambdaArns.mapping(arn, context);
+        SequencedMap<String, String> more = TagRules.newTags(added);
+        TagRules.checkKeys(removed);
+        context.bind(IamResource.OfLambda.mapping(uuid));
+        modify(
+                uuid,
+                before -> {
+                    refuseDeleting(before);
+                    SequencedMap<String, String> tags = new TreeMap<>(before.tags());
+                    tags.putAll(more);
+                    removed.forEach(tags::remove);
+                    TagRules.checkCount(tags.size());
+                    return before.tagged(tags);
+                },
+                _ -> new MappingRequest.Tagged());
+    }
+
+    private static void refuseDeleting(StoredMapping stored) {
+        if (stored.isDeleting()) {
+            throw new ApiException(DELETING);
+        }
+    }
+
+    private void find(String uuid, Consumer<StoredMapping> then) {
+        if (!LambdaArns.isUuid(uuid)) {
+            throw new ApiException(NOT_FOUND);
+        }
+        store.get(
+                context.accountId(),
+                uuid,
+                found -> found.ifPresentOrElse(then, () -> context.fail(NOT_FOUND)),
+                context::fail);
+    }
+
+    private void modify(
+            String uuid,
+            UnaryOperator<StoredMapping> change,
+            Function<StoredMapping, ApiResponse> response) {
+        Runnable again = () -> modify(uuid, change, response);
+        find(
+                uuid,
+                before -> {
+                    StoredMapping after = change.apply(before);
+                    if (after.equals(before)) {
+                        context.answer(response.apply(after));
+                        return;
+                    }
+                    store.save(
+                            Optional.of(before),
+                            after,
+                            outcome -> saved(outcome, after, response.apply(after), again),
+                            context::fail);
+                });
+    }
+
+    private void saved(
+            Outcome outcome, StoredMapping wanted, ApiResponse response, Runnable again) {
+        switch (outcome) {
+            case Outcome.Saved _ -> context.answer(response);
+            case Outcome.Contended _ -> pause(wanted, again, CONTENDED);
+            case Outcome.TooMany _ -> context.fail(TOO_MANY);
+            case Outcome.Duplicate(String uuid) ->
+                    context.fail(
+                            new ApiError.DuplicateItem(
+                                    "An event source mapping with this stream and function already exists. Please update or delete the existing mapping with UUID "
+                                            + uuid));
+        }
+    }
+
+    /** Backs off exponentially. The jitter comes from the UUID, which is random. */
+    private void pause(StoredMapping wanted, Runnable again, ApiError givenUp) {
+        long span = Math.clamp(pausedMillis, 4 * PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+        int jitter = (pausedMillis + "/" + nowMillis() + wanted.mapping().uuid()).hashCode();
+        long millis = PAUSE_MILLIS_MIN + Math.floorMod(jitter, span);
+        pausedMillis += millis;
+        if (pausedMillis > PAUSES_MILLIS_MAX) {
+            context.fail(givenUp);
+        } else {
+            context.after(TimeUnit.MILLISECONDS.toNanos(millis), again);
+        }
+    }
+
+    void list(MappingRequest.Listing request) {
+        Optional<StreamName> stream =
+                request.eventSourceArn().map(arn -> LambdaArns.stream(arn, context));
+        Optional<String> function =
+                request.functionName().map(name -> LambdaArns.function(name, context));
+        if (!request.marker().map(LambdaArns::isUuid).orElse(true)) {
+            throw ApiException.validation("Marker is not the NextMarker of an earlier answer");
+        }
+        context.bind(IamResource.Wildcard.ALL);
+        listAfter(
+                request.marker().map(uuid -> MappingStore.key(context.accountId(), uuid)),
+                mapping ->
+                        stream.map(mapping.stream()::equals).orElse(true)
+                                && function.map(mapping.settings().functionName()::equals)
+                                        .orElse(true),
+                request.itemsMax());
+    }
+
+    /** Answers with the first page of items that has a wanted mapping. */
+    private void listAfter(Optional<ItemKey> after, Predicate<Mapping> isWanted, int itemsMax) {
+        store.list(
+                Optional.of(context.accountId()),
+                after,
+                page -> {
+                    List<StoredMapping> wanted =
+                            page.items().stream()
+                                    .filter(it -> isWanted.test(it.mapping()))
+                                    .toList();
+                    if (wanted.isEmpty() && page.last().isPresent()) {
+                        listAfter(page.last(), isWanted, itemsMax);
+                        return;
+                    }
+                    List<StoredMapping> told = wanted.stream().limit(itemsMax).toList();
+                    context.answer(
+                            new MappingRequest.Listed(
+                                    told,
+                                    page.last().isPresent() || told.size() < wanted.size()
+                                            ? Optional.of(told.getLast().mapping().uuid())
+                                            : Optional.empty()));
+                },
+                context::fail);
+    }
+
+    private long nowMillis() {
+        return context.arrivedAtMillis();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.stator.core.routing;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.model.error.ApiError;
+import java.util.function.Consumer;
+
+/** A request that another one runs and waits for. The other's client pays for it. */
+final class InternalRequest implements ApiRequest, Router.Requester, Question {
+    private final Operation operation;
+    private final Consumer<OperationContext> start;
+    private final Router.Requester client;
+    private final Consumer<Runnable> next;
+    private final Consumer<ApiResponse> answered;
+    private final Consumer<ApiError> failed;
+    private boolean ended;
+
+    /**
+     * @param next runs a step of the request that waits
+     */
+    InternalRequest(
+            Operation operation,
+            Consumer<OperationContext> start,
+            Router.Requester client,
+            Consumer<Runnable> next,
+            Consumer<ApiResponse> answered,
+            Consumer<ApiError> failed) {
+        this.operation = operation;
+        this.start = start;
+        this.client = client;
+        this.next = next;
+        this.answered = answered;
+        this.failed = failed;
+    }
+
+    @Override
+    public Operation operation() {
+        return operation;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        start.accept(context);
+    }
+
+    @Override
+    public void answer(ApiResponse response) {
+        end(() -> answered.accept(response));
+    }
+
+    @Override
+    public void fail(ApiError error) {
+        end(() -> failed.accept(error));
+    }
+
+    @Override
+    public void expire() {
+        fail(Failures.NO_ANSWER_IN_TIME);
+    }
+
+    private void end(Runnable step) {
+        if (!ended) {
+            ended = true;
+            next.accept(step);
+        }
+    }
+
+    @Override
+    public void uses(String tableName) {}
+
+    @Override
+    public boolean reserve(long bytes) {
+        return !ended && client.reserve(bytes);
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return ended || client.hasLeft();
+    }
+
+    @Override
+    public boolean meetsOverload() {
+        return client.meetsOverload();
+    }
+
+    @Override
+    public void awaitsLeader() {
+        client.awaitsLeader();
+    }
+
+    @Override
+    public void charge(long costNanos) {
+        client.charge(costNanos);
+    }
+}

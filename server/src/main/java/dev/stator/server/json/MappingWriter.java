@@ -1,0 +1,101 @@
+package dev.stator.server.json;
+
+import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.operations.mappings.MappingRequest;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.MappingProgress;
+import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.triggers.StoredMapping;
+import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the answers of Lambda's API. */
+final class MappingWriter {
+    private MappingWriter() {}
+
+    static void writeListed(MappingRequest.Listed listed, JsonGenerator out) {
+        out.writeArrayPropertyStart("EventSourceMappings");
+        for (StoredMapping stored : listed.mappings()) {
+            out.writeStartObject();
+            write(stored, out);
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+        StringsWriter.writeOptional("NextMarker", listed.nextMarker(), out);
+    }
+
+    static void writeTags(MappingRequest.Tags tags, JsonGenerator out) {
+        out.writeObjectPropertyStart("Tags");
+        tags.tags().forEach(out::writeStringProperty);
+        out.writeEndObject();
+    }
+
+    static void write(StoredMapping stored, JsonGenerator out) {
+        Mapping mapping = stored.mapping();
+        MappingSettings settings = mapping.settings();
+        BiConsumer<String, IamResource> arn =
+                (name, resource) ->
+                        out.writeStringProperty(
+                                name, resource.toArn(mapping.region(), mapping.accountId()));
+        out.writeStringProperty("UUID", mapping.uuid());
+        arn.accept("EventSourceMappingArn", IamResource.OfLambda.mapping(mapping.uuid()));
+        arn.accept("EventSourceArn", IamResource.of(mapping.stream()));
+        arn.accept("FunctionArn", IamResource.OfLambda.function(settings.functionName()));
+        out.writeStringProperty("StartingPosition", mapping.startingPosition().name());
+        writeSettings(settings, out);
+        if (settings.failureBucket().isPresent()) {
+            out.writeObjectPropertyStart("DestinationConfig");
+            out.writeObjectPropertyStart("OnFailure");
+            arn.accept("Destination", new IamResource.Bucket(settings.failureBucket().get()));
+            out.writeEndObject();
+            out.writeEndObject();
+        }
+        writeState(stored, out);
+    }
+
+    private static void writeSettings(MappingSettings settings, JsonGenerator out) {
+        out.writeNumberProperty("BatchSize", settings.batchSize());
+        out.writeNumberProperty("MaximumBatchingWindowInSeconds", settings.batchingWindowSeconds());
+        out.writeNumberProperty("ParallelizationFactor", settings.parallelizationFactor());
+        out.writeNumberProperty("MaximumRecordAgeInSeconds", settings.recordAgeSecondsMax());
+        out.writeNumberProperty("MaximumRetryAttempts", settings.retriesMax());
+        out.writeBooleanProperty("BisectBatchOnFunctionError", settings.bisects());
+        out.writeNumberProperty("TumblingWindowInSeconds", 0);
+        out.writeArrayPropertyStart("FunctionResponseTypes");
+        if (settings.reportsItemFailures()) {
+            out.writeString(MappingReader.ITEM_FAILURES);
+        }
+        out.writeEndArray();
+        if (!settings.filterPatterns().isEmpty()) {
+            out.writeObjectPropertyStart("FilterCriteria");
+            out.writeArrayPropertyStart("Filters");
+            for (String pattern : settings.filterPatterns()) {
+                out.writeStartObject();
+                out.writeStringProperty("Pattern", pattern);
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+            out.writeEndObject();
+        }
+    }
+
+    /** The service has no RecordCounts, so SDKs skip it. The console shows it. */
+    private static void writeState(StoredMapping stored, JsonGenerator out) {
+        MappingProgress progress = stored.progress();
+        String state = stored.state().name();
+        out.writeStringProperty(
+                "State", state.charAt(0) + state.substring(1).toLowerCase(Locale.ROOT));
+        out.writeStringProperty(
+                "StateTransitionReason",
+                progress.stopReason().filter(_ -> !stored.isDeleting()).orElse("User action"));
+        out.writeNumberProperty("LastModified", BigDecimal.valueOf(stored.modifiedAtMillis(), 3));
+        out.writeStringProperty("LastProcessingResult", progress.lastResult());
+        out.writeObjectPropertyStart("RecordCounts");
+        out.writeNumberProperty("Delivered", progress.delivered());
+        out.writeNumberProperty("GivenUp", progress.givenUp());
+        out.writeNumberProperty("Trimmed", progress.trimmed());
+        out.writeEndObject();
+    }
+}
