@@ -124,7 +124,9 @@ final class DumpedTable {
                                             .text()
                                             .equals(PROVISIONED)));
         }
-        Documents.elements(wanted, GLOBAL_INDEXES).forEach(index -> steps.add(stepOfIndex(index)));
+        List<Step> indexes =
+                Documents.elements(wanted, GLOBAL_INDEXES).stream().map(this::stepOfIndex).toList();
+        steps.addAll(indexes);
         for (String member :
                 List.of("OnDemandThroughput", "StreamSpecification", "DeletionProtectionEnabled")) {
             Check isDone =
@@ -141,8 +143,7 @@ final class DumpedTable {
         steps.add(ofResource("Tags", "TagResource", "Tags", arn));
         steps.add(ofResource("ResourcePolicy", "PutResourcePolicy", "Policy", arn));
         steps.removeIf(step ->
-                !step.setting().startsWith("index ")
-                        && Documents.member(wanted, step.setting()) == null);
+                !indexes.contains(step) && Documents.member(wanted, step.setting()) == null);
         return steps;
     }
 

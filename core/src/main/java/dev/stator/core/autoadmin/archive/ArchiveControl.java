@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.archive;
 
+import dev.stator.core.autoadmin.archive.EpochClaim.Reason;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.EpochCheck;
@@ -142,21 +143,21 @@ final class ArchiveControl {
 
     private void judge(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
-            leave(status.lastError(), false);
+            leave(status.lastError(), Reason.OTHER);
             return;
         }
         if (status.windowOf(TableId.NONE).filter(epoch::hasRepeated).isPresent()) {
-            leave(ArchivedMoments.WRONG_CLOCK, false);
+            leave(ArchivedMoments.WRONG_CLOCK, Reason.WRONG_CLOCK);
             return;
         }
         if (isOldCopy(status)) {
-            leave("the object store has only an old copy of it", true);
+            leave("the object store has only an old copy of it", Reason.MISSING);
             return;
         }
         if (status.manifest().number() > 0) {
             epoch.noteManifest();
         } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
-            leave("it is not in the place that 'archive' now names", true);
+            leave("it is not in the place that 'archive' now names", Reason.MISSING);
             return;
         }
         events.see(status);
@@ -186,8 +187,8 @@ final class ArchiveControl {
                 && status.manifest().number() < epoch.record().seen().manifest();
     }
 
-    private void leave(String cause, boolean isMissing) {
-        epoch.leave(cause, isMissing);
+    private void leave(String cause, Reason reason) {
+        epoch.leave(cause, reason);
         bases.clear();
     }
 
@@ -279,7 +280,7 @@ final class ArchiveControl {
             leave(
                     "it holds log objects of node '%s' that the node's directory has not written, so that directory is a copy"
                             .formatted(context.name(node)),
-                    false);
+                    Reason.OTHER);
         } else {
             assign(claim);
         }

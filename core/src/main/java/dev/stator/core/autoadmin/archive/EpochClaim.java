@@ -97,12 +97,20 @@ final class EpochClaim {
                 : before.begunBy(newToken(), context.wallMillis(), "");
     }
 
+    /** Why the cluster leaves an epoch. */
+    enum Reason {
+        /** The archive's place does not have it. */
+        MISSING,
+        WRONG_CLOCK,
+        OTHER
+    }
+
     /**
      * Leaves the epoch as it is, and begins another.
      *
-     * @param isMissing whether the archive's place does not have it
+     * @param cause for operators
      */
-    void leave(String cause, boolean isMissing) {
+    void leave(String cause, Reason reason) {
         if (claim().isPresent()) {
             commit(before -> {
                 if (unrecorded.stream().noneMatch(known -> known.epoch() == before.epoch())) {
@@ -110,10 +118,8 @@ final class EpochClaim {
                             new EarlierEpoch(
                                     before.epoch(),
                                     before.sinceMillis(),
-                                    cause.equals(ArchivedMoments.WRONG_CLOCK)
-                                            ? 0
-                                            : leftMillis(before),
-                                    isMissing,
+                                    reason == Reason.WRONG_CLOCK ? 0 : leftMillis(before),
+                                    reason == Reason.MISSING,
                                     before.seen(),
                                     EarlierEpoch.Damage.NONE));
                 }

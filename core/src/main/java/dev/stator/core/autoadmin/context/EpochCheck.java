@@ -11,6 +11,7 @@ import dev.stator.model.table.TableId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What is known of an epoch that the cluster reads, and does not write.
@@ -56,6 +57,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
     /**
      * @param isChecked whether the parts were read too, and not the manifest alone
      * @param pins for each pin of the order why it is lost, or the empty text
+     * @param absentPins the lost pins that the manifest does not know
      */
     public record Found(
             OldEpoch where,
@@ -64,6 +66,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
             Map<TableId, Window> windows,
             List<Loss> losses,
             Map<Pin, String> pins,
+            Set<Pin> absentPins,
             List<TenureEnd> ends)
             implements Contents {}
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * One thread calls {@link #step}; any thread orders, and asks for the result.
  */
 final class EpochChecker implements AutoCloseable {
-    static final String NO_MOMENT = " does not have its moment";
     static final long ROUND_MICROS = TimeUnit.MINUTES.toMicros(1);
 
     /** The pause while something is lost, or a store fails. */
@@ -319,13 +319,14 @@ final class EpochChecker implements AutoCloseable {
             table.wholePins().forEach(micros -> known.put(new Pin(table.id(), micros), ""));
         }
         Map<Pin, String> pins = new LinkedHashMap<>();
+        Set<Pin> absentPins = new LinkedHashSet<>();
         for (Pin pin : begun.order().pins()) {
             Window window = windows.get(pin.table());
-            pins.put(
-                    pin,
-                    window != null && window.contains(pin.micros())
-                            ? ""
-                            : known.getOrDefault(pin, here + NO_MOMENT));
+            String cause = window != null && window.contains(pin.micros()) ? "" : known.get(pin);
+            if (cause == null) {
+                absentPins.add(pin);
+            }
+            pins.put(pin, cause == null ? here + " does not have its moment" : cause);
         }
         var manifest =
                 new ArchiveStatus.Manifest(
@@ -338,6 +339,7 @@ final class EpochChecker implements AutoCloseable {
                         windows,
                         losses,
                         pins,
+                        absentPins,
                         view.manifest().sharing().ends());
         if (readsParts) {
             end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));

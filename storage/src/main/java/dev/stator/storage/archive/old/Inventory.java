@@ -383,7 +383,8 @@ public final class Inventory {
                 backup.in(
                         new Backup.Available(
                                 TableMoment.of(place, moment.table(), moment.atMicros())));
-        if (place.equals(here) && whole.contains(new Pin(moment.table(), moment.atMicros()))) {
+        Pin pin = new Pin(moment.table(), moment.atMicros());
+        if (place.equals(here) && whole.contains(pin)) {
             return planned(adopted, State.READY, "");
         }
         // The record that calls it available may not have reached the archive. So a backup is
@@ -399,9 +400,11 @@ public final class Inventory {
                                                 place.place(),
                                                 place.cluster(),
                                                 Epoch.digits(place.epoch())));
-                case Verdict.Lost(String cause)
+                case Verdict.Lost _
                         when backup.isCreating()
-                                && cause.endsWith(EpochChecker.NO_MOMENT)
+                                && check.found()
+                                        .filter(found -> found.absentPins().contains(pin))
+                                        .isPresent()
                                 && check.found().orElseThrow().losses().isEmpty() ->
                         planned(backup, State.LEFT_OUT, BEING_CREATED);
                 case Verdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
