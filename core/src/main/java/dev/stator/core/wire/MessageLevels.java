@@ -28,7 +28,7 @@ final class MessageLevels {
     private MessageLevels() {}
 
     static int levelOf(AdminRequest.CreateTable create) {
-        return create.table().settings().stream() == null ? FIRST : STREAMS;
+        return create.table().settings().levelToCreate();
     }
 
     static int levelOf(AdminRequest.StartTransfer start) {

@@ -23,6 +23,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class CheckpointsTest {
                                         true, Optional.of(StreamViewType.KEYS_ONLY))),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty());
+                        Map.of());
         arn =
                 cluster.run(
                                 Requests.createTable(TABLE, "a:S")

@@ -18,6 +18,7 @@ import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -43,8 +44,7 @@ class EncryptionTest {
                 Optional.empty(),
                 ThroughputSettings.NONE,
                 Optional.empty(),
-                new TableOptions(
-                        Optional.empty(), Optional.of(asked), Optional.empty(), Optional.empty()),
+                new TableOptions(Optional.empty(), Optional.of(asked), Optional.empty(), Map.of()),
                 List.of(),
                 List.of());
     }

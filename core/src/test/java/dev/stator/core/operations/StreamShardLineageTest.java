@@ -41,7 +41,7 @@ class StreamShardLineageTest {
                                         true, Optional.of(StreamViewType.KEYS_ONLY))),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty());
+                        Map.of());
         return cluster.run(
                         Requests.createTable(TABLE, "a:S")
                                 .keySchema(Requests.schema("a"))

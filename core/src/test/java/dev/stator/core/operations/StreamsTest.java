@@ -31,6 +31,7 @@ import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.StreamViewType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class StreamsTest {
                 Optional.of(new StreamSpecification(viewType.isPresent(), viewType)),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Map.of());
     }
 
     /** Makes a table with one partition; returns the ARN of its stream. */

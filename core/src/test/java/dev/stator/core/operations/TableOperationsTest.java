@@ -30,6 +30,7 @@ import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.operations.tables.ListTagsOfResourceRequest;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.IndexStatus;
@@ -37,9 +38,11 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
+import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -398,7 +401,7 @@ class TableOperationsTest {
                 Optional.of(new StreamSpecification(enabled, view)),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Map.of());
     }
 
     @Test
@@ -421,7 +424,7 @@ class TableOperationsTest {
         assertThat(table.provisionedThroughput().orElseThrow().readCapacityUnits()).isZero();
         assertThat(table.provisionedThroughput().orElseThrow().writeCapacityUnits()).isZero();
         assertThat(table.warmThroughput()).isEmpty();
-        assertThat(table.deletionProtectionEnabled()).contains(false);
+        assertThat(table.settings().map(TableSettings::deletionProtection)).contains(false);
         assertThat(table.tableClassSummary()).isEmpty();
         assertThat(table.onDemandThroughput()).isEmpty();
     }
@@ -479,7 +482,7 @@ class TableOperationsTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(TableClass.STANDARD),
-                        Optional.empty());
+                        Map.of());
         cluster.run(onDemand().options(chosen).build(), CreateTableResponse.class);
 
         assertThat(describe("abc").tableClassSummary())
@@ -518,7 +521,9 @@ class TableOperationsTest {
                                         Optional.empty(),
                                         Optional.empty(),
                                         Optional.of(TableClass.STANDARD_INFREQUENT_ACCESS),
-                                        Optional.of(true)))
+                                        Map.of(
+                                                "DeletionProtection",
+                                                new TableChange.DeletionProtection(true))))
                         .tags(List.of(new Tag("owner", "me")))
                         .build();
         cluster.run(request, CreateTableResponse.class);
@@ -539,7 +544,7 @@ class TableOperationsTest {
                 .contains(new OnDemandThroughput(OptionalLong.of(10), OptionalLong.of(5)));
         assertThat(table.tableClassSummary().orElseThrow().tableClass())
                 .isEqualTo(TableClass.STANDARD_INFREQUENT_ACCESS);
-        assertThat(table.deletionProtectionEnabled()).contains(true);
+        assertThat(table.settings().map(TableSettings::deletionProtection)).contains(true);
         assertThat(cluster.table("abc").descriptor.settings().tags()).containsEntry("owner", "me");
     }
 

@@ -29,6 +29,7 @@ import dev.stator.model.table.ThroughputLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
@@ -88,7 +89,11 @@ class TableUpdatesTest {
                 Optional.ofNullable(stream),
                 Optional.ofNullable(sse),
                 Optional.ofNullable(tableClass),
-                Optional.ofNullable(protection));
+                protection == null
+                        ? Map.of()
+                        : Map.of(
+                                "DeletionProtection",
+                                new TableChange.DeletionProtection(protection)));
     }
 
     private static TableOptions streaming(boolean enabled, boolean typed) {

@@ -111,6 +111,11 @@ public record TableSettings(
     /** The restore that has filled a table, and when it ended. */
     public record Restored(Restore restore, long endedMillis) {}
 
+    /** Returns the feature level that a CreateTable with these settings needs. */
+    public int levelToCreate() {
+        return stream == null ? 1 : 2;
+    }
+
     /**
      * @param changed null to disable
      */

@@ -18,6 +18,7 @@ import dev.stator.model.table.BillingMode;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -222,10 +223,7 @@ final class ImportCodec {
                     mode,
                     throughput.settings(),
                     new TableOptions(
-                            Optional.empty(),
-                            Optional.ofNullable(sse),
-                            Optional.empty(),
-                            Optional.empty()),
+                            Optional.empty(), Optional.ofNullable(sse), Optional.empty(), Map.of()),
                     Optional.empty(),
                     Optional.empty(),
                     others);

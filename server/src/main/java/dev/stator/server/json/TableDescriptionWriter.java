@@ -15,6 +15,7 @@ import dev.stator.core.operations.api.TableClassSummary;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.WarmThroughputDescription;
 import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.TableSettings;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
@@ -30,7 +31,8 @@ final class TableDescriptionWriter {
         writeDefinitions(table.attributeDefinitions(), out);
         table.billingModeSummary().ifPresent(summary -> writeBillingMode(summary, out));
         StringsWriter.writeTime("CreationDateTime", table.creationMillis(), out);
-        table.deletionProtectionEnabled()
+        table.settings()
+                .map(TableSettings::deletionProtection)
                 .ifPresent(on -> out.writeBooleanProperty("DeletionProtectionEnabled", on));
         writeGlobalIndexes(table.globalSecondaryIndexes(), out);
         out.writeNumberProperty("ItemCount", table.itemCount());

@@ -4,10 +4,13 @@ import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ final class TableOptionsReader {
     private @Nullable StreamSpecification stream;
     private @Nullable SseSpecification sse;
     private @Nullable String tableClass;
-    private @Nullable Boolean deletionProtectionEnabled;
+    private final Map<String, TableChange.Immediate> immediate = new HashMap<>();
 
     /** Reads the member if it is one of these; false if it is not. */
     boolean read(String member, RequestReader in, Violations violations) {
@@ -24,7 +27,9 @@ final class TableOptionsReader {
             case "StreamSpecification" -> stream = stream(in, violations);
             case "SSESpecification" -> sse = sse(in, "sSESpecification", violations);
             case "TableClass" -> tableClass = in.string();
-            case "DeletionProtectionEnabled" -> deletionProtectionEnabled = in.bool();
+            case "DeletionProtectionEnabled" ->
+                    immediate.put(
+                            "DeletionProtection", new TableChange.DeletionProtection(in.bool()));
             default -> {
                 return false;
             }
@@ -37,7 +42,7 @@ final class TableOptionsReader {
                 Optional.ofNullable(stream),
                 Optional.ofNullable(sse),
                 MemberConstraints.TABLE_CLASS.find(tableClass),
-                Optional.ofNullable(deletionProtectionEnabled));
+                immediate);
     }
 
     /** An unknown class is refused in words of its own, after all violations. */

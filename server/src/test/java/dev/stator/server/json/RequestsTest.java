@@ -55,6 +55,7 @@ import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.operations.tables.TagResourceRequest;
 import dev.stator.core.operations.tables.UntagResourceRequest;
 import dev.stator.core.operations.tables.UpdateTableRequest;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.expression.legacy.ComparisonOperator;
@@ -369,7 +370,7 @@ class RequestsTest {
                         new SseSpecification(
                                 Optional.of(true), Optional.of(SseType.KMS), Optional.of("k"))),
                 Optional.of(TableClass.STANDARD),
-                Optional.of(true));
+                Map.of("DeletionProtection", new TableChange.DeletionProtection(true)));
     }
 
     @Test

@@ -57,6 +57,7 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
+import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
@@ -247,7 +248,7 @@ class ResponsesTest {
                         .latestStreamLabel("sl")
                         .tableClassSummary(
                                 new TableClassSummary(TableClass.STANDARD, OptionalLong.empty()))
-                        .deletionProtectionEnabled(false)
+                        .settings(TableSettings.of(TableSettings.Billing.onDemand(0)))
                         .onDemandThroughput(
                                 new OnDemandThroughput(OptionalLong.of(5), OptionalLong.empty()))
                         .warmThroughput(warm)

@@ -21,6 +21,7 @@ import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.StreamViewType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Requests for tables of the workloads. */
@@ -32,7 +33,7 @@ public final class TableCreation {
                                     true, Optional.of(StreamViewType.NEW_AND_OLD_IMAGES))),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty());
+                    Map.of());
 
     private TableCreation() {}
 
@@ -102,7 +103,7 @@ public final class TableCreation {
                         Optional.of(new StreamSpecification(false, Optional.empty())),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty());
+                        Map.of());
         return update(name, disabled);
     }
 

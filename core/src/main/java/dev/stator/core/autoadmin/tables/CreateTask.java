@@ -67,8 +67,9 @@ final class CreateTask extends TableTask {
         if (tooMany.isPresent()) {
             return tooMany;
         }
-        if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
-            return Optional.of(FeatureLevel.NO_STREAMS_YET);
+        int level = wanted.settings().levelToCreate();
+        if (records().level() < level) {
+            return Optional.of(FeatureLevel.notYet(level));
         }
         if (tables().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
             return Optional.of(AdminErrors.TOO_MANY_TABLES);

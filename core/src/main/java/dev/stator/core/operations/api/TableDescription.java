@@ -1,5 +1,6 @@
 package dev.stator.core.operations.api;
 
+import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public record TableDescription(
         Optional<String> latestStreamArn,
         Optional<SseDescription> sseDescription,
         Optional<TableClassSummary> tableClassSummary,
-        Optional<Boolean> deletionProtectionEnabled,
+        Optional<TableSettings> settings,
         Optional<OnDemandThroughput> onDemandThroughput,
         Optional<WarmThroughputDescription> warmThroughput,
         Optional<RestoreSummary> restoreSummary) {
@@ -61,7 +62,7 @@ public record TableDescription(
         private Optional<String> latestStreamArn = Optional.empty();
         private Optional<SseDescription> sseDescription = Optional.empty();
         private Optional<TableClassSummary> tableClassSummary = Optional.empty();
-        private Optional<Boolean> deletionProtectionEnabled = Optional.empty();
+        private Optional<TableSettings> settings = Optional.empty();
         private Optional<OnDemandThroughput> onDemandThroughput = Optional.empty();
         private Optional<WarmThroughputDescription> warmThroughput = Optional.empty();
         private Optional<RestoreSummary> restoreSummary = Optional.empty();
@@ -151,8 +152,9 @@ public record TableDescription(
             return this;
         }
 
-        public Builder deletionProtectionEnabled(boolean value) {
-            deletionProtectionEnabled = Optional.of(value);
+        /** Gives the source of the members that are shown as they are stored. */
+        public Builder settings(TableSettings value) {
+            settings = Optional.of(value);
             return this;
         }
 
@@ -191,7 +193,7 @@ public record TableDescription(
                     latestStreamArn,
                     sseDescription,
                     tableClassSummary,
-                    deletionProtectionEnabled,
+                    settings,
                     onDemandThroughput,
                     warmThroughput,
                     restoreSummary);

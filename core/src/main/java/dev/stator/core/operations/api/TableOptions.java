@@ -1,17 +1,26 @@
 package dev.stator.core.operations.api;
 
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.TableClass;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Settings of a table that CreateTable and UpdateTable share. Absent: the default, or no change.
+ *
+ * @param immediate by the name that a refusal gives to each
  */
 public record TableOptions(
         Optional<StreamSpecification> stream,
         Optional<SseSpecification> sse,
         Optional<TableClass> tableClass,
-        Optional<Boolean> deletionProtectionEnabled) {
+        Map<String, TableChange.Immediate> immediate) {
     public static final TableOptions NONE =
-            new TableOptions(
-                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new TableOptions(Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+
+    public TableOptions {
+        immediate = Collections.unmodifiableMap(new TreeMap<>(immediate));
+    }
 }

@@ -15,6 +15,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.ScalarType;
@@ -80,13 +81,18 @@ public final class CreateTableOperation {
         checkSchema();
         checkOptions();
         SequencedMap<String, String> tags = TagRules.newTags(request.tags().orElse(List.of()));
-        return new TableDescriptor(
-                new TableIdentity(
-                        context.accountId(), name, TableId.NONE, context.arrivedAtMillis()),
-                TableStatus.CREATING,
-                schema(),
-                settings(throughput, tags),
-                List.of());
+        TableDescriptor table =
+                new TableDescriptor(
+                        new TableIdentity(
+                                context.accountId(), name, TableId.NONE, context.arrivedAtMillis()),
+                        TableStatus.CREATING,
+                        schema(),
+                        settings(throughput, tags),
+                        List.of());
+        for (TableChange.Immediate setting : request.options().immediate().values()) {
+            table = TableChanges.applyToNew(table, setting, context.arrivedAtMillis());
+        }
+        return table;
     }
 
     private void start() {
@@ -183,7 +189,6 @@ public final class CreateTableOperation {
                                 .flatMap(StreamSpecification::streamViewType)
                                 .map(type -> StreamRules.enabled(type, context.arrivedAtMillis()))
                                 .orElse(null))
-                .withDeletionProtection(options.deletionProtectionEnabled().orElse(false))
                 .withTags(tags);
     }
 }

@@ -59,6 +59,12 @@ public final class TableChanges {
         return new TableChanges(table, nowMillis).apply(change);
     }
 
+    /** Gives a setting to a table that is still to be created. */
+    static TableDescriptor applyToNew(
+            TableDescriptor table, TableChange.Immediate setting, long nowMillis) {
+        return new TableChanges(table, nowMillis).applied(setting);
+    }
+
     private TableDescriptor apply(TableChange change) {
         ChangeAdmission.check(table, change);
         return applied(change);

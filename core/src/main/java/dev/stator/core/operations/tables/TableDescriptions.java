@@ -172,7 +172,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                 .tableSizeBytes(contents.sizeBytes())
                 .tableArn(arn(table))
                 .tableId(table.id().toUuid())
-                .deletionProtectionEnabled(table.settings().deletionProtection());
+                .settings(table.settings());
     }
 
     /**

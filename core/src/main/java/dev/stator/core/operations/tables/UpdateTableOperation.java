@@ -145,8 +145,8 @@ public final class UpdateTableOperation {
         if (options.tableClass().isPresent()) {
             return new TableChange.StorageClass(options.tableClass().get());
         }
-        if (options.deletionProtectionEnabled().isPresent()) {
-            return new TableChange.DeletionProtection(options.deletionProtectionEnabled().get());
+        if (!options.immediate().isEmpty()) {
+            return options.immediate().values().iterator().next();
         }
         Optional<TableChange.IndexChange> online = onlineIndexChange();
         if (online.isEmpty()) {
@@ -189,8 +189,8 @@ public final class UpdateTableOperation {
             throw notAlone("Server-Side Encryption modification");
         } else if (options.tableClass().isPresent()) {
             throw notAlone("TableClass modification");
-        } else if (options.deletionProtectionEnabled().isPresent()) {
-            throw notAlone("DeletionProtection modification");
+        } else if (!options.immediate().isEmpty()) {
+            throw notAlone(options.immediate().keySet().iterator().next() + " modification");
         } else if (throughput.onDemand().isPresent()
                 && (warms() || options.stream().isPresent() || !indexUpdates.isEmpty())) {
             throw Refusal.invalid(
@@ -218,7 +218,7 @@ public final class UpdateTableOperation {
         return count(options.sse())
                 + count(options.stream())
                 + count(options.tableClass())
-                + count(options.deletionProtectionEnabled())
+                + options.immediate().size()
                 + count(throughput.onDemand())
                 + (warms() ? 1 : 0)
                 + (changesIops() ? 1 : 0)
