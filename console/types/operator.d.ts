@@ -27,15 +27,6 @@ interface CountedReplicas {
   DamagedReplicas: number;
 }
 
-interface Events {
-  Events: Array<ListedEvent>;
-}
-
-interface ListedEvent {
-  Time: string;
-  Event: string;
-}
-
 interface Groups {
   Groups: Array<Group>;
   LastGroup?: string;
@@ -478,12 +469,20 @@ interface LossListing extends Losses {
   Complete: boolean;
 }
 
+interface Events {
+  Events: Array<ListedEvent>;
+}
+
+interface ListedEvent {
+  Time: string;
+  Event: string;
+}
+
 interface OperatorCallAnswers {
   ListNodes: Nodes;
   DrainNode: Nodes;
   RemoveNode: Nodes;
   ReplaceNode: Nodes;
-  ListEvents: Events;
   ListGroups: Groups;
   ListPartitions: Partitions;
   DescribeHeat: Heat;
@@ -502,4 +501,5 @@ interface OperatorCallAnswers {
   RestoreCluster: PlanProgress;
   ListLosses: LossListing;
   AcceptLoss: LossListing;
+  ListEvents: Events;
 }

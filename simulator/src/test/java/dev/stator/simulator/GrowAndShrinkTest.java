@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,13 +94,13 @@ class GrowAndShrinkTest {
 
         busy.routers = newcomers;
         for (SimulatedNode node : founders) {
-            busy.administer(new AdminRequest.DrainNode(node.name(), true));
+            busy.administer(new ForwardedWrite(new DrainNode(node.name(), true)));
             busy.writeUntil(node.name() + " has no replica", () -> node.replicas().isEmpty());
             // Auto-admin's records may name the node a little longer than it has replicas.
             busy.writeUntil(
                     node.name() + " is removed",
                     () ->
-                            busy.administer(new AdminRequest.RemoveNode(node.name()))
+                            busy.administer(new ForwardedWrite(new RemoveNode(node.name())))
                                     instanceof AdminResponse.Nodes);
             busy.writeUntil(node.name() + " has left", () -> !busy.cluster.nodes().contains(node));
         }

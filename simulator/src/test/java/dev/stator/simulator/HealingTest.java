@@ -3,8 +3,10 @@ package dev.stator.simulator;
 import static dev.stator.simulator.OperatedCluster.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,14 +68,15 @@ class HealingTest {
         SimulatedNode drained = six.any();
         if (drained == dead || !zone(drained).equals(zone(dead))) {
             six.administer(
-                    new AdminRequest.DrainNode(drained.name(), true), AdminResponse.Nodes.class);
+                    new ForwardedWrite(new DrainNode(drained.name(), true)),
+                    AdminResponse.Nodes.class);
             gone.add(drained);
         }
 
         six.passUpTo(3 * SECOND);
         dead.crash(SimulatedNode.Crash.POWER);
         six.passUpTo(30 * SECOND);
-        six.administer(new AdminRequest.ReplaceNode(dead.name()), AdminResponse.Nodes.class);
+        six.administer(new ForwardedWrite(new ReplaceNode(dead.name())), AdminResponse.Nodes.class);
         for (int i = six.random.nextInt(4); i > 0; i--) {
             six.passUpTo(4 * SECOND);
             six.restart(six.any());

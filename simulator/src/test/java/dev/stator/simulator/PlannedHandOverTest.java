@@ -3,7 +3,8 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
+import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -122,7 +123,8 @@ class PlannedHandOverTest {
     void aNodeIsDrained() {
         Busy busy = new Busy(4, 8);
         long led = busy.led(0);
-        busy.node(2).administer(new AdminRequest.DrainNode(busy.node(0).name(), true), _ -> {});
+        busy.node(2)
+                .administer(new ForwardedWrite(new DrainNode(busy.node(0).name(), true)), _ -> {});
         busy.writeFor(10 * SECOND, 10 * MILLIS);
         assertThat(busy.node(0).replicas()).isEmpty();
         busy.expectShortGaps(led);

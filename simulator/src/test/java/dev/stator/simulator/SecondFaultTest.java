@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.NetworkConditions;
@@ -116,7 +119,7 @@ class SecondFaultTest {
                 case DEATH -> kill(node);
                 case DEATH_AND_REPLACE -> {
                     kill(node);
-                    ask(new AdminRequest.ReplaceNode(node.name()));
+                    ask(new ForwardedWrite(new ReplaceNode(node.name())));
                 }
                 case DRAIN -> drain(node);
                 case OUTAGE -> {
@@ -150,7 +153,7 @@ class SecondFaultTest {
         /** The node counts as gone once the control plane has accepted that. */
         private void drain(SimulatedNode node) {
             any().administer(
-                            new AdminRequest.DrainNode(node.name(), true),
+                            new ForwardedWrite(new DrainNode(node.name(), true)),
                             answer -> {
                                 if (answer instanceof AdminResponse.Nodes) {
                                     gone.add(node);
@@ -214,7 +217,7 @@ class SecondFaultTest {
             } else {
                 kill(node);
                 if (dice.nextInt(3) == 0) {
-                    ask(new AdminRequest.ReplaceNode(node.name()));
+                    ask(new ForwardedWrite(new ReplaceNode(node.name())));
                 }
             }
         }

@@ -39,7 +39,10 @@ import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.JobCall;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -189,20 +192,23 @@ final class Tenure {
             case AdminRequest.DescribeStreamShards describe -> streams.describe(describe, reply);
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
-            case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
             case AdminRequest.AboutThrottling about -> throttling.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
             case AdminRequest.AboutTransfers about -> transfers.request(about, reply);
             case AdminRequest.AboutBackups about -> backups.request(about, reply);
-            case AdminRequest.AboutJobs about -> jobs.request(about, reply);
             case AdminRequest.Forwarded forwarded -> answer(forwarded.call(), reply);
         }
     }
 
-    private void answer(ControlCall<?> call, Consumer<AdminResponse> reply) {
+    private void answer(ForwardedCall call, Consumer<AdminResponse> reply) {
         switch (call) {
+            case ForwardedCall.AboutNodes about -> nodes.answer(about, reply);
+            case ForwardedCall.AboutJobs about -> jobs.answer(about, reply);
+            case JobCall.RestoreArchivedTable restore -> recovery.answer(restore, reply);
+            case ArchiveCall.DescribeArchive describe -> archive.describe(describe, reply);
+            case ControlCall.ListEvents _ -> context.answerAsLeader(context.journal()::list, reply);
             case ControlCall.AboutBackups<?> about -> backups.answer(about, reply);
         }
     }

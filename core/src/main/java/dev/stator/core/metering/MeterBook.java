@@ -4,6 +4,7 @@ import dev.stator.core.metering.MetricHistory.Resolution;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetricSeries;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -157,12 +158,12 @@ public final class MeterBook {
     }
 
     /** Returns the consumed units and the throttle events of a table and its global indexes. */
-    public List<MetricSeries> history(AdminRequest.DescribeTableMetrics asked, long wallMillis) {
+    public List<MetricSeries> history(WatchCall.DescribeTableMetrics asked, long wallMillis) {
         Resolution resolution = Resolution.reaching(asked.seconds());
         List<MetricSeries> all = new ArrayList<>();
         histories.forEach((resource, history) -> {
-            if (resource.accountId().equals(asked.accountId())
-                    && resource.table().equals(asked.tableName())) {
+            if (resource.accountId().equals(asked.account())
+                    && resource.table().equals(asked.table())) {
                 all.addAll(history.value().sums(resolution, wallMillis / 1_000, resource.index()));
             }
         });

@@ -7,6 +7,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,12 +114,13 @@ public record RouterPlace(
         if (inOneProcess && request instanceof AdminRequest.ToEachWatch) {
             return nodes.subList(0, 1);
         }
-        if (request instanceof AdminRequest.DescribeDiagnostics asked) {
-            return only(asked.node());
-        }
-        return request instanceof AdminRequest.DescribeNodeMetrics asked
-                ? only(asked.node())
-                : nodes;
+        return switch (request) {
+            case AdminRequest.ForwardedToWatch(WatchCall.DescribeDiagnostics asked) ->
+                    only(asked.nodeName());
+            case AdminRequest.ForwardedToWatch(WatchCall.DescribeNodeMetrics asked) ->
+                    only(asked.nodeName());
+            default -> nodes;
+        };
     }
 
     /** The router's own node answers for a name that no node has. */

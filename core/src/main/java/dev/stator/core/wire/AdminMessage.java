@@ -50,7 +50,4 @@ public sealed interface AdminMessage extends Message {
      * @param missingEntries of the log, as the leader has told lately
      */
     record MemberReport(String node, Member.Role role, long missingEntries) {}
-
-    /** Something that has become of nodes or groups, in words. */
-    record ClusterEvent(long atMillis, String text) {}
 }

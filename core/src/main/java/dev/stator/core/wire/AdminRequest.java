@@ -5,7 +5,14 @@ import dev.stator.core.transfer.TransferSpec;
 import dev.stator.generator.Signed;
 import dev.stator.generator.Tag;
 import dev.stator.generator.Tail;
+import dev.stator.generator.Transparent;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.replication.GroupId;
@@ -94,15 +101,6 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 18, since = FeatureLevel.SPLITS)
     record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
-    /** Asks for a heat map that reaches so far back. An empty account or table is any. */
-    @Tag(value = 130, since = FeatureLevel.HEAT_MAP)
-    record DescribeHeat(String accountId, String table, int seconds)
-            implements AboutNodes, ReadOnly {}
-
-    /** Asks what has become of nodes and groups lately. */
-    @Tag(value = 16, since = FeatureLevel.NODES_JOIN)
-    record ListEvents() implements AboutNodes, ReadOnly {}
-
     /** Adds an event that only one node has seen to those of the cluster. */
     @Tag(value = 26, since = FeatureLevel.HEALTH)
     record NoteEvent(String text) implements AboutNodes {}
@@ -113,25 +111,17 @@ public sealed interface AdminRequest extends RequestScope {
     /** A question that the watch of each process answers. No role of a node gets it. */
     sealed interface ToEachWatch extends ToEachNode {}
 
-    /** A process of another name answers without its metrics. */
-    @Tag(value = 114, since = FeatureLevel.DIAGNOSTICS)
-    record DescribeDiagnostics(String node) implements ToEachWatch {}
-
     @Tag(value = 110, since = FeatureLevel.WATCH)
     record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
 
-    @Tag(value = 111, since = FeatureLevel.WATCH)
-    record ListAlarms() implements ToEachWatch {}
-
-    /** A question for metrics over time, which reach {@code seconds} back. */
-    sealed interface AboutMetrics extends ToEachWatch {}
-
-    @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
-    record DescribeNodeMetrics(String node, int seconds) implements AboutMetrics {}
-
-    @Tag(value = 113, since = FeatureLevel.METRIC_HISTORY)
-    record DescribeTableMetrics(String accountId, String tableName, int seconds)
-            implements AboutMetrics {}
+    /** Carries an operator's call to the processes. */
+    @Transparent({
+        WatchCall.ListAlarms.class,
+        WatchCall.DescribeNodeMetrics.class,
+        WatchCall.DescribeTableMetrics.class,
+        WatchCall.DescribeDiagnostics.class
+    })
+    record ForwardedToWatch(WatchCall.ToProcess call) implements ToEachWatch {}
 
     /** Asks a node for the numbers of its replicas. */
     @Tag(value = 24, since = FeatureLevel.HEALTH)
@@ -162,14 +152,6 @@ public sealed interface AdminRequest extends RequestScope {
         }
     }
 
-    /**
-     * Asks for the state of the archive.
-     *
-     * @param checksObjects whether the archivist is to begin reading all objects now
-     */
-    @Tag(value = 32, since = FeatureLevel.ARCHIVE)
-    record DescribeArchive(boolean checksObjects) implements AdminRequest, ReadOnly, OfNoTable {}
-
     /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
     interface ReadOnly {}
 
@@ -180,25 +162,9 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 11, since = FeatureLevel.MEMBERS_CHANGE)
     record ListNodes() implements AboutNodes, ReadOnly {}
 
-    /**
-     * Lets a node lose its replicas to others, or no more.
-     *
-     * @param name of the node
-     */
-    @Tag(value = 12, since = FeatureLevel.MEMBERS_CHANGE)
-    record DrainNode(String name, boolean leaves) implements AboutNodes {}
-
     /** Adds a node to the cluster, or notes that one is reached elsewhere. */
     @Tag(value = 13, since = FeatureLevel.NODES_JOIN)
     record AddNode(ClusterNode node) implements AboutNodes {}
-
-    /** Takes a node without replicas out of the cluster. */
-    @Tag(value = 14, since = FeatureLevel.NODES_JOIN)
-    record RemoveNode(String name) implements AboutNodes {}
-
-    /** Lets a node that is dead lose its replicas to others at once. */
-    @Tag(value = 17, since = FeatureLevel.PLACEMENT)
-    record ReplaceNode(String name) implements AboutNodes {}
 
     /** A request about point-in-time recovery. */
     sealed interface AboutRecovery extends AdminRequest {}
@@ -229,17 +195,6 @@ public sealed interface AdminRequest extends RequestScope {
         @Override
         public List<String> tableNames() {
             return List.of(source.name(), target.name());
-        }
-    }
-
-    /** Restores any table that the archive has, for an operator. */
-    @Tag(value = 43, since = FeatureLevel.RESTORES)
-    record RestoreArchivedTable(
-            String accountId, String tableName, String targetName, @Signed long atMillis)
-            implements AboutRecovery {
-        @Override
-        public List<String> tableNames() {
-            return List.of(tableName, targetName);
         }
     }
 
@@ -321,25 +276,32 @@ public sealed interface AdminRequest extends RequestScope {
         }
     }
 
-    /** Carries an operator's call. {@link AdminResponse.Answered} carries its answer. */
+    /**
+     * Carries an operator's call. The calls that are listed as {@link Transparent} are older than
+     * the tags of these records, and no call is added to them.
+     */
     sealed interface Forwarded extends AdminRequest, OfNoTable {
-        ControlCall<?> call();
+        ForwardedCall call();
     }
 
     @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
-    record ForwardedRead(ControlCall<?> call) implements Forwarded, ReadOnly {}
+    @Transparent({
+        ControlCall.ListEvents.class,
+        ArchiveCall.DescribeArchive.class,
+        GroupCall.DescribeHeat.class,
+        JobCall.ListJobs.class
+    })
+    record ForwardedRead(ForwardedCall call) implements Forwarded, ReadOnly {}
 
     @Tag(value = 141, since = FeatureLevel.FORWARDED_CALLS)
-    record ForwardedWrite(ControlCall<?> call) implements Forwarded {}
-
-    /** A request about jobs. Its answer lists them. */
-    sealed interface AboutJobs extends AdminRequest, OfNoTable {}
-
-    @Tag(value = 44, since = FeatureLevel.RESTORES)
-    record ListJobs() implements AboutJobs, ReadOnly {}
-
-    @Tag(value = 45, since = FeatureLevel.RESTORES)
-    record CancelJob(long id) implements AboutJobs {}
+    @Transparent({
+        NodeCall.DrainNode.class,
+        NodeCall.RemoveNode.class,
+        NodeCall.ReplaceNode.class,
+        JobCall.RestoreArchivedTable.class,
+        JobCall.CancelJob.class
+    })
+    record ForwardedWrite(ForwardedCall call) implements Forwarded {}
 
     /**
      * Asks where an account has enabled Contributor Insights.

@@ -2,14 +2,15 @@ package dev.stator.core.wire;
 
 import dev.stator.core.alarms.Alarm;
 import dev.stator.core.transfer.Transfer;
-import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.NodeReport;
 import dev.stator.generator.Fixed;
 import dev.stator.generator.Signed;
 import dev.stator.generator.Tag;
+import dev.stator.generator.Transparent;
 import dev.stator.model.Bytes;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.WatchCall.RunningProcess;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
@@ -26,7 +27,7 @@ public sealed interface AdminResponse {
 
     /** The report is empty if the node that was asked for is not of this process. */
     @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
-    record NodeMetrics(Optional<ProcessReport> process, List<MetricSeries> series)
+    record NodeMetrics(Optional<RunningProcess> process, List<MetricSeries> series)
             implements AdminResponse {}
 
     /** A full process counts as many tables and indexes as it can. */
@@ -171,14 +172,6 @@ public sealed interface AdminResponse {
         }
     }
 
-    /** What has become of nodes and groups, the latest last. */
-    @Tag(value = 12, since = FeatureLevel.NODES_JOIN)
-    record Events(List<ClusterEvent> events) implements AdminResponse {
-        public Events {
-            events = List.copyOf(events);
-        }
-    }
-
     /**
      * The replicas of one node.
      *
@@ -215,6 +208,7 @@ public sealed interface AdminResponse {
     record Archive(ArchiveListing archive) implements AdminResponse {}
 
     @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
+    @Transparent(ControlCall.Events.class)
     record Answered(ControlCall.Answer answer) implements AdminResponse {
         /** The compiler checks that the two are a pair. */
         public static <A extends ControlCall.Answer> Answered to(ControlCall<A> call, A answer) {

@@ -2,7 +2,12 @@ package dev.stator.core.wire;
 
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.List;
@@ -292,7 +297,6 @@ public final class FeatureLevel {
             case AdminRequest.AboutStreamResource _ ->
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
-            case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
             case AdminRequest.Forwarded forwarded -> answerOfOlder(forwarded.call());
             case AdminRequest.ListBackups _,
                     AdminRequest.DescribeBackup _,
@@ -300,23 +304,20 @@ public final class FeatureLevel {
                     AdminResponse.Backups.of(Optional.empty());
             case AdminRequest.AboutRecovery _,
                     AdminRequest.AboutBackups _,
-                    AdminRequest.RestoreCluster _,
-                    AdminRequest.AboutJobs _ ->
+                    AdminRequest.RestoreCluster _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
-            case AdminRequest.DescribeHeat _ -> new AdminResponse.Failed(NO_HEAT_MAP_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
-            case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
             default -> new AdminResponse.Failed(notYet(DerivedLevels.ofAdminRequest(request)));
         };
     }
 
-    public static AdminResponse answerOfOlder(ControlCall<?> call) {
+    public static AdminResponse answerOfOlder(ForwardedCall call) {
         return call instanceof ControlCall.ListLosses list
                 ? AdminResponse.Answered.to(list, ControlCall.LossListing.NONE)
-                : new AdminResponse.Failed(notYet(DerivedLevels.ofControlCall(call)));
+                : new AdminResponse.Failed(notYet(call));
     }
 
     /** Returns the error for a change that needs a higher level than the one in force. */
@@ -324,6 +325,17 @@ public final class FeatureLevel {
         return DerivedLevels.ofTableChange(change) <= inForce
                 ? Optional.empty()
                 : Optional.of(notYet(change));
+    }
+
+    private static ApiError notYet(ForwardedCall call) {
+        return switch (call) {
+            case ArchiveCall.DescribeArchive _ -> NO_ARCHIVE_YET;
+            case JobCall.RestoreArchivedTable _, ForwardedCall.AboutJobs _ -> NO_RESTORES_YET;
+            case GroupCall.DescribeHeat _ -> NO_HEAT_MAP_YET;
+            case NodeCall.ReplaceNode _ -> NO_REPLACEMENT_YET;
+            case ControlCall.ListEvents _, ForwardedCall.AboutNodes _ -> NO_CHANGE_OF_NODES_YET;
+            case ControlCall<?> _ -> notYet(DerivedLevels.ofForwardedCall(call));
+        };
     }
 
     private static ApiError notYet(TableChange change) {

@@ -6,6 +6,8 @@ import dev.stator.core.wire.IndexMessage.LogTold;
 import dev.stator.generator.BytesMin;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ControlCall.ListedEvent;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
@@ -135,6 +137,30 @@ final class IrregularCodec {
                 hasUsage
                         ? Fields.readOptional(reader, DerivedCodec::readNodeUsage)
                         : Optional.empty());
+    }
+
+    // ---- Operators' calls, whose times have another form than in JSON
+
+    static void write(BinaryWriter writer, RestoreArchivedTable call) {
+        writer.writeString(call.account());
+        writer.writeString(call.tableName());
+        writer.writeString(call.targetTableName());
+        writer.writeZigzag(call.atMillis());
+    }
+
+    static RestoreArchivedTable readRestoreArchivedTable(BinaryReader reader) {
+        return new RestoreArchivedTable(
+                reader.readString(), reader.readString(), reader.readString(), reader.readZigzag());
+    }
+
+    static void write(BinaryWriter writer, ListedEvent event) {
+        writer.writeVarint(event.atMillis());
+        writer.writeString(event.event());
+    }
+
+    @BytesMin(2)
+    static ListedEvent readEvent(BinaryReader reader) {
+        return new ListedEvent(reader.readVarint(), reader.readString());
     }
 
     // ---- The jobs of exports and imports, whose kind is their tag

@@ -593,11 +593,9 @@ final class FakeCluster {
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,
                         AdminRequest.AboutBackups _,
-                        AdminRequest.Forwarded _,
-                        AdminRequest.AboutJobs _ ->
+                        AdminRequest.Forwarded _ ->
                         FeatureLevel.answerOfOlder(request);
-                case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->
-                        new AdminResponse.Nodes(List.of());
+                case AdminRequest.AboutNodes _ -> new AdminResponse.Nodes(List.of());
                 case AdminRequest.UpdateTable(String account, String name, var change) -> {
                     Table table = existing(name);
                     TableDescriptor changing =

@@ -22,8 +22,11 @@ import dev.stator.core.wire.ReplicaReport;
 import dev.stator.core.wire.ReplicaReport.Content;
 import dev.stator.core.wire.ReplicaReport.Leading;
 import dev.stator.core.wire.ReplicaReport.MemberLag;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.WatchCall;
@@ -75,6 +78,7 @@ class OperatorListingsTest {
     private final Map<String, List<AdminResponse>> answers = new HashMap<>();
 
     private final List<String> asked = new ArrayList<>();
+    private final List<AdminRequest> requests = new ArrayList<>();
     private boolean hasQuorum = true;
     private String table = "songs";
     private long reportedLag;
@@ -120,6 +124,7 @@ class OperatorListingsTest {
     }
 
     private Optional<AdminResponse> answer(String node, AdminRequest request) {
+        requests.add(request);
         if (request instanceof AdminRequest.ToEachNode) {
             asked.add(node);
             List<AdminResponse> own = answers.getOrDefault(node, List.of());
@@ -149,6 +154,36 @@ class OperatorListingsTest {
     private <A> A answerTo(Operation operation, OperatorCall<A> call, Class<A> kind) {
         return kind.cast(
                 ((OperatorResponse<?>) run(new OperatorRequest(operation, call))).answer());
+    }
+
+    @Test
+    void releasedCallsAreSentAtTheirReleasedLevels() {
+        assertThat(levelOf(Operation.DRAIN_NODE, new NodeCall.DrainNode("a", true))).isEqualTo(3);
+        assertThat(levelOf(Operation.REMOVE_NODE, new NodeCall.RemoveNode("a"))).isEqualTo(4);
+        assertThat(levelOf(Operation.LIST_EVENTS, new ControlCall.ListEvents())).isEqualTo(4);
+        assertThat(levelOf(Operation.REPLACE_NODE, new NodeCall.ReplaceNode("a"))).isEqualTo(5);
+        assertThat(
+                        List.of(
+                                levelOf(Operation.LIST_JOBS, new JobCall.ListJobs()),
+                                levelOf(Operation.CANCEL_JOB, new JobCall.CancelJob(1)),
+                                levelOf(
+                                        Operation.RESTORE_ARCHIVED_TABLE,
+                                        new JobCall.RestoreArchivedTable(
+                                                Optional.empty(), "old", "new", 1.5)),
+                                levelOf(
+                                        Operation.DESCRIBE_HEAT,
+                                        new GroupCall.DescribeHeat("", "", 1)),
+                                levelOf(
+                                        Operation.DESCRIBE_ARCHIVE,
+                                        new ArchiveCall.DescribeArchive(true)),
+                                levelOf(Operation.LIST_ALARMS, new WatchCall.ListAlarms())))
+                .containsOnly(9);
+    }
+
+    private int levelOf(Operation operation, OperatorCall<?> call) {
+        requests.clear();
+        run(new OperatorRequest(operation, call));
+        return FeatureLevel.of(new AdminCall(1, requests.getFirst()));
     }
 
     private List<GroupCall.Group> groups() {

@@ -15,8 +15,10 @@ import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.StreamName;
+import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
@@ -137,7 +139,8 @@ class UnboundCallsTest extends RouterFixture {
 
     @Test
     void aClientChangesNothingBesideItsTables() {
-        assertCoveredOnlyBy(context -> context.callAdmin(new AdminRequest.CancelJob(1), _ -> {}));
+        assertCoveredOnlyBy(
+                context -> context.callAdmin(new ForwardedWrite(new CancelJob(1)), _ -> {}));
     }
 
     @Test

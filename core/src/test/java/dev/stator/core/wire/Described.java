@@ -1,8 +1,17 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.store.StoreValue;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedToWatch;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -17,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +45,98 @@ public final class Described {
                     AttributeValue.class,
                     Item.class,
                     PlacementKey.class);
+
+    /**
+     * The text of a record that the golden messages know under other names.
+     *
+     * @param wrapper the record around it that has no bytes of its own
+     * @param members each is NAME=ACCESSOR, or one word for both
+     */
+    private record Renamed(Class<?> wrapper, String name, List<String> members) {}
+
+    private static final Map<Class<?>, Renamed> RENAMED =
+            Map.ofEntries(
+                    request(
+                            ForwardedWrite.class,
+                            NodeCall.DrainNode.class,
+                            "name=nodeName",
+                            "leaves=drain"),
+                    request(ForwardedWrite.class, NodeCall.RemoveNode.class, "name=nodeName"),
+                    request(ForwardedWrite.class, NodeCall.ReplaceNode.class, "name=nodeName"),
+                    request(ForwardedWrite.class, JobCall.CancelJob.class, "id=job"),
+                    request(
+                            ForwardedWrite.class,
+                            JobCall.RestoreArchivedTable.class,
+                            "accountId=account",
+                            "tableName",
+                            "targetName=targetTableName",
+                            "atMillis"),
+                    request(ForwardedRead.class, JobCall.ListJobs.class),
+                    request(ForwardedRead.class, ControlCall.ListEvents.class),
+                    request(
+                            ForwardedRead.class,
+                            ArchiveCall.DescribeArchive.class,
+                            "checksObjects=checkObjects"),
+                    request(
+                            ForwardedRead.class,
+                            GroupCall.DescribeHeat.class,
+                            "accountId=account",
+                            "table",
+                            "seconds"),
+                    request(ForwardedToWatch.class, WatchCall.ListAlarms.class),
+                    request(
+                            ForwardedToWatch.class,
+                            WatchCall.DescribeDiagnostics.class,
+                            "node=nodeName"),
+                    request(
+                            ForwardedToWatch.class,
+                            WatchCall.DescribeNodeMetrics.class,
+                            "node=nodeName",
+                            "seconds"),
+                    request(
+                            ForwardedToWatch.class,
+                            WatchCall.DescribeTableMetrics.class,
+                            "accountId=account",
+                            "tableName=table",
+                            "seconds"),
+                    Map.entry(
+                            ControlCall.Events.class,
+                            new Renamed(
+                                    AdminResponse.Answered.class,
+                                    "AdminMessage.AdminResponse.Events",
+                                    List.of("events"))),
+                    part(
+                            ControlCall.ListedEvent.class,
+                            "AdminMessage.ClusterEvent",
+                            "atMillis",
+                            "text=event"),
+                    part(
+                            WatchCall.RunningProcess.class,
+                            "ProcessReport",
+                            "http=httpAddress",
+                            "version",
+                            "uptimeSeconds",
+                            "featureLevel",
+                            "processors",
+                            "memoryBudgetBytes",
+                            "nodes"));
+
     private static final Map<Class<?>, Set<String>> KINDS = new ConcurrentHashMap<>();
 
     private static final Map<Class<?>, RecordComponent[]> COMPONENTS = new ConcurrentHashMap<>();
 
     private Described() {}
+
+    private static Map.Entry<Class<?>, Renamed> request(
+            Class<?> wrapper, Class<?> call, String... members) {
+        String name = "AdminMessage.AdminRequest." + call.getSimpleName();
+        return Map.entry(call, new Renamed(wrapper, name, List.of(members)));
+    }
+
+    private static Map.Entry<Class<?>, Renamed> part(
+            Class<?> type, String name, String... members) {
+        return Map.entry(type, new Renamed(Void.class, name, List.of(members)));
+    }
 
     /** Reflection makes them anew for each call, which takes most of a test's time. */
     static RecordComponent[] components(Class<?> record) {
@@ -57,6 +154,10 @@ public final class Described {
             case Enum<?> constant -> name(constant);
             case Item item -> "Item(attributes=" + text(item.attributes()) + ")";
             case AttributeValue attribute -> attribute.typeName() + ":" + record(attribute);
+            case AdminRequest.Forwarded outer when hides(outer, outer.call()) -> text(outer.call());
+            case ForwardedToWatch outer when hides(outer, outer.call()) -> text(outer.call());
+            case AdminResponse.Answered outer when hides(outer, outer.answer()) ->
+                    text(outer.answer());
             case Record record -> record(record);
             case Iterable<?> many -> {
                 StringBuilder list = new StringBuilder("[");
@@ -77,7 +178,30 @@ public final class Described {
         };
     }
 
+    private static boolean hides(Object outer, Object inner) {
+        Renamed renamed = RENAMED.get(inner.getClass());
+        return renamed != null && renamed.wrapper() == outer.getClass();
+    }
+
+    private static String record(Object record, Renamed renamed) {
+        StringJoiner text = new StringJoiner(", ", renamed.name() + "(", ")");
+        for (String member : renamed.members()) {
+            List<String> names = List.of(member.split("=", -1));
+            try {
+                Object value = record.getClass().getMethod(names.getLast()).invoke(record);
+                text.add(names.getFirst() + "=" + text(value));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + member, e);
+            }
+        }
+        return text.toString();
+    }
+
     private static String record(Object record) {
+        Renamed renamed = RENAMED.get(record.getClass());
+        if (renamed != null) {
+            return record(record, renamed);
+        }
         StringBuilder text = new StringBuilder(name(record.getClass())).append("(");
         for (RecordComponent component : components(record.getClass())) {
             if (component.getType() == SecondaryIndex.Placement.class) {
@@ -116,6 +240,10 @@ public final class Described {
 
     /** With the enclosing interface, such as {@code PartitionResponse.Got}. */
     private static String name(Class<?> type) {
+        Renamed renamed = RENAMED.get(type);
+        if (renamed != null) {
+            return renamed.name();
+        }
         // The golden messages have the names that these had as nested types.
         Class<?> outer =
                 List.of(TableChange.class, AdminRequest.class, AdminResponse.class).contains(type)
@@ -168,7 +296,9 @@ public final class Described {
             List.of(type.getPermittedSubclasses())
                     .forEach(permitted -> addKinds(permitted, kinds, seen));
         } else if (type.isRecord()) {
-            kinds.add(name(type) + "(");
+            if (type != ForwardedToWatch.class) { // It never has bytes of its own.
+                kinds.add(name(type) + "(");
+            }
             for (RecordComponent component : type.getRecordComponents()) {
                 addKinds(component.getType(), kinds, seen);
                 if (component.getGenericType() instanceof ParameterizedType generic) {

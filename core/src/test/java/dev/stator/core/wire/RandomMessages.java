@@ -7,6 +7,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
+import dev.stator.model.admin.JobCall;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.DocumentPath;
 import dev.stator.model.expression.Operand;
@@ -135,6 +136,9 @@ public final class RandomMessages {
             case "AttributeValue" -> attributeValue();
             case "Configuration" -> configuration();
             case "Write" -> write();
+            case "RestoreArchivedTable" -> // Its seconds keep each millisecond until the year 2100.
+                    new JobCall.RestoreArchivedTable(
+                            text(), text(), text(), random.nextLong() >> random.nextInt(21, 63));
             case "WriteBatch" -> {
                 List<PartitionRequest.Write> writes = many(this::write);
                 writes.add(write());

@@ -279,12 +279,13 @@ final class CodecEmitter {
                                     + tags.getFirst();
             writes.add(
                     block(
-                            "case " + Names.withWildcards(each.element()) + " it ->",
+                            "case " + each.pattern() + " ->",
                             List.of(
                                     "out.writeByte(" + tag + ");",
                                     code.write.formatted("out", "it") + ";")));
             for (int i = 0; i < tags.size(); i++) {
-                reads.add("case " + tags.get(i) + " -> " + code.read.formatted("in", i == 1) + ";");
+                String read = each.instance(code.read.formatted("in", i == 1));
+                reads.add("case " + tags.get(i) + " -> " + read + ";");
             }
             bytesMin = Math.min(bytesMin, code.bytesMin);
         }

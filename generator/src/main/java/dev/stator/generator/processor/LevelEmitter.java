@@ -106,13 +106,7 @@ final class LevelEmitter {
                                     : Optional.of(String.valueOf(each.since())),
                             isType ? of(each.element().asType(), "it") : Optional.empty());
             hasLevel |= level.isPresent();
-            lines.add(
-                    "case "
-                            + Names.withWildcards(each.element())
-                            + (isType ? " it" : "")
-                            + " -> "
-                            + level.orElse("0")
-                            + ";");
+            lines.add("case " + each.pattern() + " -> " + level.orElse("0") + ";");
         }
         return hasLevel ? Optional.of(block("switch (value)", lines)) : Optional.empty();
     }

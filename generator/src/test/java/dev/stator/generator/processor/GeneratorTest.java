@@ -97,6 +97,17 @@ class GeneratorTest {
     }
 
     @Test
+    void aValueInThePlaceOfItsWrapperNeedsAFreeTag() {
+        String types =
+                "@To({}) @dev.stator.generator.Transparent(Inner.class) record Outer(Inner inner) implements M {}"
+                        + " @Tag(value = %d, since = 1) record Inner() {}";
+
+        assertThat(errors(types.formatted(1), ""))
+                .containsExactly("M.Inner has the same tag as M.First: 1");
+        assertThat(errors(types.formatted(2), "")).isEmpty();
+    }
+
+    @Test
     void theCountOfAListIsBoundedByItsShortestElement() throws IOException {
         String types =
                 """

@@ -12,8 +12,9 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     /**
      * @param checkObjects whether the archivist is to check all objects now
      */
+    @Tag(value = 32, since = 9)
     record DescribeArchive(@Default("false") boolean checkObjects)
-            implements ArchiveCall<Archive> {}
+            implements ArchiveCall<Archive>, ForwardedCall {}
 
     /**
      * @param now on the archivist's clock

@@ -4,6 +4,7 @@ import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
 import dev.stator.generator.Tag;
 import dev.stator.model.admin.ArchiveCall.Losses;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -12,7 +13,8 @@ import java.util.List;
  *
  * <p>Each nested interface holds the calls of one feature of auto-admin.
  */
-public sealed interface ControlCall<A extends ControlCall.Answer> extends OperatorCall<A> {
+public sealed interface ControlCall<A extends ControlCall.Answer>
+        extends OperatorCall<A>, ForwardedCall {
     sealed interface Answer {}
 
     sealed interface AboutBackups<A extends Answer> extends ControlCall<A> {}
@@ -38,5 +40,32 @@ public sealed interface ControlCall<A extends ControlCall.Answer> extends Operat
     record LossListing(@Inline Losses losses, boolean complete) implements Answer {
         public static final LossListing NONE =
                 new LossListing(new Losses(0, 0, 0, List.of()), true);
+    }
+
+    /** Asks what has become of nodes and groups. */
+    @Tag(value = 16, since = 4)
+    record ListEvents() implements ControlCall<Events> {}
+
+    /** The latest comes last. */
+    @Tag(value = 12, since = 4)
+    record Events(List<ListedEvent> events) implements Answer {
+        public Events {
+            events = List.copyOf(events);
+        }
+    }
+
+    record ListedEvent(Instant time, String event) {
+        public ListedEvent(long atMillis, String event) {
+            this(Instant.ofEpochMilli(atMillis), event);
+        }
+
+        /** Events are stored and sent as text only, and the game day looks for this one. */
+        public static String ofNodeAway(String name) {
+            return "node '" + name + "' is down";
+        }
+
+        public long atMillis() {
+            return time.toEpochMilli();
+        }
     }
 }

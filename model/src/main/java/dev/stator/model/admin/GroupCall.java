@@ -1,6 +1,7 @@
 package dev.stator.model.admin;
 
 import dev.stator.generator.Default;
+import dev.stator.generator.Tag;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,11 +70,12 @@ public sealed interface GroupCall<A> extends OperatorCall<A> {
             String split) {}
 
     /** Asks for the requests of partitions over time. An empty text selects all. */
+    @Tag(value = 130, since = 9)
     record DescribeHeat(
             @Default("\"\"") String account,
             @Default("\"\"") String table,
             @Default("1") int seconds)
-            implements GroupCall<Heat> {}
+            implements GroupCall<Heat>, ForwardedCall.AboutNodes {}
 
     /**
      * @param from in seconds since 1970

@@ -2,15 +2,18 @@ package dev.stator.model.admin;
 
 import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
+import dev.stator.generator.Tag;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The calls that begin restores, and that list and cancel jobs. */
 public sealed interface JobCall<A> extends OperatorCall<A> {
-    record ListJobs() implements JobCall<Jobs> {}
+    @Tag(value = 44, since = 9)
+    record ListJobs() implements JobCall<Jobs>, ForwardedCall.AboutJobs {}
 
-    record CancelJob(long job) implements JobCall<Jobs> {}
+    @Tag(value = 45, since = 9)
+    record CancelJob(long job) implements JobCall<Jobs>, ForwardedCall.AboutJobs {}
 
     /** The oldest comes first. */
     record Jobs(List<Job> jobs) {}
@@ -42,12 +45,32 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
      * @param accountId of both tables; empty for the operator's own
      * @param restoreDateTime in seconds since 1970
      */
+    @Tag(value = 43, since = 9)
     record RestoreArchivedTable(
             Optional<String> accountId,
             String tableName,
             String targetTableName,
             double restoreDateTime)
-            implements JobCall<RestoreBegun> {}
+            implements JobCall<RestoreBegun>, ForwardedCall {
+        public RestoreArchivedTable(
+                String accountId, String tableName, String targetTableName, long atMillis) {
+            this(Optional.of(accountId), tableName, targetTableName, atMillis / 1_000.0);
+        }
+
+        /** Returns the account, which the router has filled in before it sends the call. */
+        public String account() {
+            return accountId.orElseThrow();
+        }
+
+        public long atMillis() {
+            return millis(restoreDateTime);
+        }
+    }
+
+    /** Returns the millisecond in which a RestoreDateTime lies. */
+    static long millis(double seconds) {
+        return Math.floorDiv(Math.round(seconds * 1_000_000), 1_000);
+    }
 
     /**
      * Stands for the answer of RestoreTableToPointInTime, which the codec of the DynamoDB API

@@ -2,7 +2,7 @@ package dev.stator.model.admin;
 
 import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
-import java.time.Instant;
+import dev.stator.generator.Tag;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,13 +14,17 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
     record ListNodes(@Default("false") boolean withoutControlPlane) implements NodeCall<Nodes> {}
 
     /** Lets a node lose its replicas to others, or get some again. */
-    record DrainNode(String nodeName, @Default("true") boolean drain) implements NodeCall<Nodes> {}
+    @Tag(value = 12, since = 3)
+    record DrainNode(String nodeName, @Default("true") boolean drain)
+            implements NodeCall<Nodes>, ForwardedCall.AboutNodes {}
 
     /** Takes a drained node out of the cluster. */
-    record RemoveNode(String nodeName) implements NodeCall<Nodes> {}
+    @Tag(value = 14, since = 4)
+    record RemoveNode(String nodeName) implements NodeCall<Nodes>, ForwardedCall.AboutNodes {}
 
     /** Gives the replicas of a dead node to others at once. */
-    record ReplaceNode(String nodeName) implements NodeCall<Nodes> {}
+    @Tag(value = 17, since = 5)
+    record ReplaceNode(String nodeName) implements NodeCall<Nodes>, ForwardedCall.AboutNodes {}
 
     /**
      * @param heardBy the node whose view this is, where the control plane was not asked
@@ -63,17 +67,4 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
 
     /** What a node has said of its own replicas. */
     record CountedReplicas(long wholeReplicas, long damagedReplicas) {}
-
-    /** Asks what has become of nodes and groups. */
-    record ListEvents() implements NodeCall<Events> {}
-
-    /** The latest comes last. */
-    record Events(List<ListedEvent> events) {}
-
-    record ListedEvent(Instant time, String event) {
-        /** Events are stored and sent as text only, and the game day looks for this one. */
-        public static String ofNodeAway(String name) {
-            return "node '" + name + "' is down";
-        }
-    }
 }

@@ -2,6 +2,7 @@ package dev.stator.model.admin;
 
 import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
+import dev.stator.generator.Tag;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,11 @@ import java.util.Optional;
  * 1970.
  */
 public sealed interface WatchCall<A> extends OperatorCall<A> {
+    /** A call whose record the router sends to the processes. It joins their answers. */
+    sealed interface ToProcess {}
+
+    sealed interface AboutMetrics extends ToProcess {}
+
     /**
      * An empty text selects all.
      *
@@ -88,7 +94,8 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
      *
      * @param nodeName as {@link Alarms#nodes} has it
      */
-    record DescribeDiagnostics(String nodeName) implements WatchCall<Diagnostics> {}
+    @Tag(value = 114, since = 10)
+    record DescribeDiagnostics(String nodeName) implements WatchCall<Diagnostics>, ToProcess {}
 
     /**
      * Each part is text. All are empty unless the node has answered.
@@ -102,7 +109,8 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
             Optional<String> settings,
             Optional<String> metrics) {}
 
-    record ListAlarms() implements WatchCall<Alarms> {}
+    @Tag(value = 111, since = 9)
+    record ListAlarms() implements WatchCall<Alarms>, ToProcess {}
 
     /**
      * @param alarms those that fire, the worst first
@@ -127,8 +135,9 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
     /**
      * @param seconds how far back at least
      */
+    @Tag(value = 112, since = 10)
     record DescribeNodeMetrics(String nodeName, @Default("900") int seconds)
-            implements WatchCall<NodeMetrics> {}
+            implements WatchCall<NodeMetrics>, AboutMetrics {}
 
     /**
      * @param rpcAddress empty where the nodes share a process
@@ -168,8 +177,9 @@ public sealed interface WatchCall<A> extends OperatorCall<A> {
      *
      * @param seconds how far back at least
      */
+    @Tag(value = 113, since = 10)
     record DescribeTableMetrics(String account, String table, @Default("900") int seconds)
-            implements WatchCall<TableMetrics> {}
+            implements WatchCall<TableMetrics>, AboutMetrics {}
 
     /**
      * @param metrics the sum of each step, over the routers that have answered

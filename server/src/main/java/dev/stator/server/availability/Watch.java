@@ -3,8 +3,10 @@ package dev.stator.server.availability;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedToWatch;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.transport.Transport;
 import java.net.URI;
@@ -49,7 +51,7 @@ public final class Watch implements AutoCloseable {
     private final HistoryThread history;
     private volatile Optional<Diagnostics> diagnostics = Optional.empty();
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
-    private volatile BiConsumer<AdminRequest.AboutMetrics, Consumer<AdminResponse>> metrics =
+    private volatile BiConsumer<WatchCall.AboutMetrics, Consumer<AdminResponse>> metrics =
             (_, reply) -> reply.accept(STARTING);
 
     /**
@@ -80,8 +82,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Sets what answers the questions for metrics. It must not wait. */
-    public void answerMetricsBy(
-            BiConsumer<AdminRequest.AboutMetrics, Consumer<AdminResponse>> source) {
+    public void answerMetricsWith(
+            BiConsumer<WatchCall.AboutMetrics, Consumer<AdminResponse>> source) {
         metrics = source;
     }
 
@@ -114,11 +116,11 @@ public final class Watch implements AutoCloseable {
                                         envelope.from(),
                                         new AdminAnswer(call.callId(), response)));
         switch ((AdminRequest.ToEachWatch) call.request()) {
-            case AdminRequest.DescribeDiagnostics(String asked) ->
+            case ForwardedToWatch(WatchCall.DescribeDiagnostics(String asked)) ->
                     diagnostics.ifPresent(own -> own.answer(node, asked.equals(node), reply));
             case AdminRequest.DescribeHistory(var query) -> history.ask(query, reply);
-            case AdminRequest.AboutMetrics asked -> metrics.accept(asked, reply);
-            case AdminRequest.ListAlarms _ ->
+            case ForwardedToWatch(WatchCall.AboutMetrics asked) -> metrics.accept(asked, reply);
+            case ForwardedToWatch(WatchCall.ListAlarms _) ->
                     reply.accept(new AdminResponse.Alarms(node, alarms.all()));
         }
     }

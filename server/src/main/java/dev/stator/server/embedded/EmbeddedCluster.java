@@ -176,7 +176,7 @@ public final class EmbeddedCluster implements RunningServer {
         outages.start(health, _ -> false, false);
         Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
         MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
-        watch.answerMetricsBy(recorder::answer);
+        watch.answerMetricsWith(recorder::answer);
         watch.alarms().add(new FaultWatch(health, this::addFaults, recorder));
         watch.start(
                 new Watch.Place(directory, 0, false, List::of),

@@ -3,6 +3,7 @@ package dev.stator.server.monitoring;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * keeps it, so the alarm outlasts a change of the leader and a time without one.
  */
 final class KnownLosses {
-    static final AdminRequest QUESTION = new AdminRequest.ForwardedRead(new ListLosses(0));
+    static final AdminRequest QUESTION = new ForwardedRead(new ListLosses(0));
 
     private static final long UNKNOWN = -1;
 

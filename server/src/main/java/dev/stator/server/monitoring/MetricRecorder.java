@@ -4,11 +4,11 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.stator.core.metering.MetricHistory;
 import dev.stator.core.metering.MetricHistory.Resolution;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetricSeries;
 import dev.stator.core.wire.NodeUsage;
-import dev.stator.core.wire.ProcessReport;
+import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.WatchCall.RunningProcess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.ProgramVersion;
 import dev.stator.server.memory.MemoryBudget;
@@ -140,29 +140,29 @@ public final class MetricRecorder {
         return values;
     }
 
-    public void answer(AdminRequest.AboutMetrics request, Consumer<AdminResponse> reply) {
+    public void answer(WatchCall.AboutMetrics request, Consumer<AdminResponse> reply) {
         long uptimeSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
         switch (request) {
-            case AdminRequest.DescribeNodeMetrics asked ->
+            case WatchCall.DescribeNodeMetrics asked ->
                     reply.accept(describe(asked, uptimeSeconds));
-            case AdminRequest.DescribeTableMetrics asked ->
+            case WatchCall.DescribeTableMetrics asked ->
                     health.nodes().getFirst().meter().describe(asked, uptimeSeconds, reply);
         }
     }
 
-    private AdminResponse describe(AdminRequest.DescribeNodeMetrics asked, long uptimeSeconds) {
+    private AdminResponse describe(WatchCall.DescribeNodeMetrics asked, long uptimeSeconds) {
         List<NodeRuntime> own = health.nodes();
         // A process with several nodes is the whole cluster, also a node that it could not start.
         boolean isOwn =
                 health.hearing().nodes().get().nodes().stream()
-                        .filter(node -> node.name().equals(asked.node()))
+                        .filter(node -> node.name().equals(asked.nodeName()))
                         .anyMatch(node ->
                                 memory.nodes() > 1 || node.node().equals(own.getFirst().nodeId()));
         if (!isOwn) {
             return new AdminResponse.NodeMetrics(Optional.empty(), List.of());
         }
-        ProcessReport process =
-                new ProcessReport(
+        RunningProcess process =
+                new RunningProcess(
                         http.toString(),
                         ProgramVersion.TEXT,
                         uptimeSeconds,
@@ -173,12 +173,12 @@ public final class MetricRecorder {
         return new AdminResponse.NodeMetrics(Optional.of(process), series(asked));
     }
 
-    private synchronized List<MetricSeries> series(AdminRequest.DescribeNodeMetrics asked) {
+    private synchronized List<MetricSeries> series(WatchCall.DescribeNodeMetrics asked) {
         Resolution resolution = Resolution.reaching(asked.seconds());
         long nowSecond = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         List<MetricSeries> all = new ArrayList<>(ofProcess.averages(resolution, nowSecond));
         all.addAll(
-                ofNodes.getOrDefault(asked.node(), new MetricHistory())
+                ofNodes.getOrDefault(asked.nodeName(), new MetricHistory())
                         .averages(resolution, nowSecond));
         return all;
     }

@@ -398,7 +398,7 @@ final class NodeProcess implements RunningServer {
                 };
         Endpoint bound = new Endpoint(config.self().http().host(), server.address().getPort());
         MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
-        watch.answerMetricsBy(recorder::answer);
+        watch.answerMetricsWith(recorder::answer);
         watch.alarms().add(new FaultWatch(health, faults, recorder));
         ProcessMetrics own =
                 new ProcessMetrics(

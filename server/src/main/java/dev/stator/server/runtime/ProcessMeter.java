@@ -4,6 +4,7 @@ import dev.stator.core.metering.MeterBook;
 import dev.stator.core.metering.Reading;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.model.table.TableId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -77,14 +78,14 @@ public final class ProcessMeter {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
     public void describe(
-            AdminRequest.DescribeTableMetrics asked,
+            WatchCall.DescribeTableMetrics asked,
             long uptimeSeconds,
             Consumer<AdminResponse> reply) {
         handedOver().thenRunAsync(() -> reply.accept(history(asked, uptimeSeconds)));
     }
 
     private AdminResponse.TableMetrics history(
-            AdminRequest.DescribeTableMetrics asked, long uptimeSeconds) {
+            WatchCall.DescribeTableMetrics asked, long uptimeSeconds) {
         synchronized (book) {
             return new AdminResponse.TableMetrics(
                     uptimeSeconds, book.isFull(), book.history(asked, System.currentTimeMillis()));

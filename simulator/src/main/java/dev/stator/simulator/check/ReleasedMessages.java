@@ -2,6 +2,9 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedToWatch;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.IndexMessage;
@@ -15,6 +18,12 @@ import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.TableChange;
 import dev.stator.core.wire.ThrottlingMessage;
 import dev.stator.core.wire.TokenMessage;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.WatchCall;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 
@@ -179,20 +188,18 @@ final class ReleasedMessages {
                     AdminRequest.DescribeStreamShards _,
                     AdminRequest.ListStreams _,
                     AdminRequest.ListNodes _,
-                    AdminRequest.DrainNode _,
                     AdminRequest.AddNode _,
-                    AdminRequest.RemoveNode _,
-                    AdminRequest.ReplaceNode _,
+                    ForwardedWrite(NodeCall.DrainNode _),
+                    ForwardedWrite(NodeCall.RemoveNode _),
+                    ForwardedWrite(NodeCall.ReplaceNode _),
+                    ForwardedRead(ControlCall.ListEvents _),
                     AdminRequest.ListGroups _,
-                    AdminRequest.ListEvents _,
                     AdminRequest.ListPartitions _ ->
                     8;
             case AdminRequest.DescribeRecovery _,
                     AdminRequest.ChangeRecovery _,
                     AdminRequest.RestoreTable _,
-                    AdminRequest.RestoreArchivedTable _,
                     AdminRequest.RestoreCluster _,
-                    AdminRequest.ListJobs _,
                     AdminRequest.StartTransfer _,
                     AdminRequest.ListTransfers _,
                     AdminRequest.CreateBackup _,
@@ -200,12 +207,10 @@ final class ReleasedMessages {
                     AdminRequest.ListBackups _,
                     AdminRequest.DeleteBackup _,
                     AdminRequest.RestoreBackup _,
-                    AdminRequest.CancelJob _,
                     AdminRequest.DescribeThrottling _,
                     AdminRequest.ChangeThrottling _,
                     AdminRequest.DescribeConsumption _,
                     AdminRequest.ListInsights _,
-                    AdminRequest.DescribeHeat _,
                     AdminRequest.ListStreamTags _,
                     AdminRequest.ChangeStreamTags _,
                     AdminRequest.DescribeStreamPolicy _,
@@ -213,9 +218,13 @@ final class ReleasedMessages {
                     AdminRequest.CountReplicas _,
                     AdminRequest.DescribeReplicas _,
                     AdminRequest.NoteEvent _,
-                    AdminRequest.DescribeArchive _,
                     AdminRequest.DescribeHistory _,
-                    AdminRequest.ListAlarms _,
+                    ForwardedWrite(JobCall.RestoreArchivedTable _),
+                    ForwardedWrite(JobCall.CancelJob _),
+                    ForwardedRead(JobCall.ListJobs _),
+                    ForwardedRead(GroupCall.DescribeHeat _),
+                    ForwardedRead(ArchiveCall.DescribeArchive _),
+                    ForwardedToWatch(WatchCall.ListAlarms _),
                     AdminRequest.DescribeScrubs _ ->
                     9;
             default -> UNRELEASED;
@@ -280,7 +289,7 @@ final class ReleasedMessages {
                     AdminResponse.Nodes _,
                     AdminResponse.NodeAdded _,
                     AdminResponse.Groups _,
-                    AdminResponse.Events _,
+                    AdminResponse.Answered(ControlCall.Events _),
                     AdminResponse.Partitions _ ->
                     8;
             case AdminResponse.Consumed _,

@@ -11,16 +11,19 @@ import dev.stator.core.operations.backups.BackupRequest;
 import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.Job;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ArchiveCall.Losses;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
+import dev.stator.model.admin.JobCall.ListJobs;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.cluster.ClientCall;
@@ -223,12 +226,12 @@ final class Api {
         Inquiry inquiry =
                 new Inquiry(
                         Operation.DESCRIBE_ARCHIVE,
-                        new AdminRequest.DescribeArchive(checksObjects));
+                        new ForwardedRead(new DescribeArchive(checksObjects)));
         return ((AdminResponse.Archive) get(inquiry, Inquiry.Told.class).response()).archive();
     }
 
     List<Job> jobs() {
-        Inquiry inquiry = new Inquiry(Operation.LIST_JOBS, new AdminRequest.ListJobs());
+        Inquiry inquiry = new Inquiry(Operation.LIST_JOBS, new ForwardedRead(new ListJobs()));
         return ((AdminResponse.Jobs) get(inquiry, Inquiry.Told.class).response()).jobs();
     }
 

@@ -8,6 +8,7 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.ArchiveCall;
 
 /**
  * Sends the messages of an operator's call through a router, and answers with auto-admin's own
@@ -18,9 +19,9 @@ record Inquiry(Operation operation, AdminRequest message) implements ApiRequest 
 
     @Override
     public void start(OperationContext context) {
-        if (message instanceof AdminRequest.DescribeArchive(boolean checksObjects)) {
+        if (message instanceof AdminRequest.ForwardedRead(ArchiveCall.DescribeArchive call)) {
             ArchiveOperations.ask(
-                    checksObjects,
+                    call,
                     context,
                     (archive, _) -> context.answer(new Told(new AdminResponse.Archive(archive))));
         } else {

@@ -1,7 +1,11 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
@@ -41,7 +45,7 @@ final class OperatorClient {
         if (!apart.isEmpty() && random.nextInt(3) != 0) {
             add(apart.get(random.nextInt(apart.size())));
         } else if (!drained.isEmpty() && !workload.streamed() && random.nextInt(3) == 0) {
-            ask(new AdminRequest.RemoveNode(drained.first()), _ -> {});
+            ask(new ForwardedWrite(new RemoveNode(drained.first())), _ -> {});
         } else {
             drain();
         }
@@ -74,8 +78,8 @@ final class OperatorClient {
         }
         ask(
                 leaves && !node.isUp()
-                        ? new AdminRequest.ReplaceNode(name)
-                        : new AdminRequest.DrainNode(name, leaves),
+                        ? new ForwardedWrite(new ReplaceNode(name))
+                        : new ForwardedWrite(new DrainNode(name, leaves)),
                 _ -> workload.cluster().simulation().happened(RareEvent.NODE_DRAINED));
     }
 

@@ -1,8 +1,8 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.NodeCall.DrainNode;
-import dev.stator.model.admin.NodeCall.ListEvents;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;

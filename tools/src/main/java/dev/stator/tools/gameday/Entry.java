@@ -1,6 +1,6 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.model.admin.NodeCall.ListedEvent;
+import dev.stator.model.admin.ControlCall.ListedEvent;
 
 /**
  * One line of a scenario's timeline.

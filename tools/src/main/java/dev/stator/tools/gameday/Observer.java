@@ -1,8 +1,8 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
-import dev.stator.model.admin.NodeCall.Events;
-import dev.stator.model.admin.NodeCall.ListEvents;
+import dev.stator.model.admin.ControlCall.Events;
+import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.WatchCall.Alarms;
 import dev.stator.model.admin.WatchCall.ListAlarms;
 import dev.stator.tools.cluster.Node;

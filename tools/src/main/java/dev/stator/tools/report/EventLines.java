@@ -1,6 +1,6 @@
 package dev.stator.tools.report;
 
-import dev.stator.model.admin.NodeCall.Events;
+import dev.stator.model.admin.ControlCall.Events;
 import java.util.stream.Collectors;
 
 /** The answer of ListEvents, for people to read: a line for each event. */

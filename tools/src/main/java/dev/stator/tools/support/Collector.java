@@ -1,7 +1,7 @@
 package dev.stator.tools.support;
 
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
-import dev.stator.model.admin.NodeCall.ListEvents;
+import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;

@@ -6,7 +6,6 @@ import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
@@ -16,6 +15,7 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -333,10 +333,10 @@ public final class ArchiveAdmin {
         control.ifPresent(present -> present.reported(node, told));
     }
 
-    public void describe(AdminRequest.DescribeArchive request, Consumer<AdminResponse> reply) {
+    public void describe(ArchiveCall.DescribeArchive request, Consumer<AdminResponse> reply) {
         context.answerAsLeader(
                 () -> {
-                    if (request.checksObjects()) {
+                    if (request.checkObjects()) {
                         checkObjects();
                     }
                     return new AdminResponse.Archive(

@@ -184,20 +184,19 @@ public final class BackupAdmin {
         }
     }
 
-    private void accept(ControlCall.AcceptLoss request, Consumer<AdminResponse> reply) {
-        Optional<TableId> table = losses.findWindow(request.id());
-        if (request.id().isEmpty() || request.id().length() > LOSS_ID_LENGTH_MAX) {
+    private void accept(ControlCall.AcceptLoss call, Consumer<AdminResponse> reply) {
+        Optional<TableId> table = losses.findWindow(call.id());
+        if (call.id().isEmpty() || call.id().length() > LOSS_ID_LENGTH_MAX) {
             reply.accept(
                     new AdminResponse.Failed(
                             new ApiError.Validation(
                                     "Id must name a loss that 'stator admin accept-loss' lists")));
         } else if (!losses.areRecorded()) {
-            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
+            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(call), reply);
         } else if (table.isPresent()) {
             losses.acceptWindow(table.get(), reply);
         } else {
-            context.submit(
-                    new BackupTask.GiveUp(context, rules, losses, request.id(), reply), reply);
+            context.submit(new BackupTask.GiveUp(context, rules, losses, call.id(), reply), reply);
         }
     }
 

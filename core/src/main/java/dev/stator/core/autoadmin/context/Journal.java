@@ -3,9 +3,10 @@ package dev.stator.core.autoadmin.context;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.EventList;
 import dev.stator.core.autoadmin.records.TaskQueue;
-import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ControlCall.ListedEvent;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class Journal {
     private static final int WAITING_MAX = 1_000;
 
     private final AdminContext context;
-    private final List<ClusterEvent> unwritten = new ArrayList<>();
+    private final List<ListedEvent> unwritten = new ArrayList<>();
     private final GatheredGroups<String> gathered = new GatheredGroups<>();
     private boolean writing;
 
@@ -43,18 +44,19 @@ public final class Journal {
 
     /** Returns the stored events. */
     public AdminResponse list() {
-        return new AdminResponse.Events(context.records().events().events());
+        return new AdminResponse.Answered(
+                new ControlCall.Events(context.records().events().events()));
     }
 
     /** Notes an event that a node has sent, and returns the answer for that node. */
     public AdminResponse noteOfNode(String text) {
         note(text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "..." : text);
-        return new AdminResponse.Events(List.of(unwritten.getLast()));
+        return new AdminResponse.Answered(new ControlCall.Events(List.of(unwritten.getLast())));
     }
 
     private void note(String text, long sinceNanos) {
         long agoMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - sinceNanos);
-        unwritten.add(new ClusterEvent(context.wallMillis() - agoMillis, text));
+        unwritten.add(new ListedEvent(context.wallMillis() - agoMillis, text));
         context.host().happened(text);
     }
 
@@ -101,7 +103,7 @@ public final class Journal {
     private final class WriteTask implements TaskQueue.Task {
         @Override
         public void start() {
-            List<ClusterEvent> written = List.copyOf(unwritten);
+            List<ListedEvent> written = List.copyOf(unwritten);
             EventList before = context.records().events();
             EventList after = before.adding(written, context.wallMillis());
             context.records()

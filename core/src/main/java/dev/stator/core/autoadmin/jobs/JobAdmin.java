@@ -10,10 +10,11 @@ import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.jobs.JobWorker.Report;
 import dev.stator.core.transfer.TransferFailure;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Job;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.JobCall;
 import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,10 +66,10 @@ public final class JobAdmin {
         this.checkpointedNanos = context.nowNanos();
     }
 
-    public void request(AdminRequest.AboutJobs request, Consumer<AdminResponse> reply) {
-        switch (request) {
-            case AdminRequest.ListJobs _ -> context.answerAsLeader(this::list, reply);
-            case AdminRequest.CancelJob(long id) ->
+    public void answer(ForwardedCall.AboutJobs call, Consumer<AdminResponse> reply) {
+        switch (call) {
+            case JobCall.ListJobs _ -> context.answerAsLeader(this::list, reply);
+            case JobCall.CancelJob(long id) ->
                     context.submit(
                             new CancelTask(
                                     context, id, job -> kindOf(job).canBeCancelled(job), reply),

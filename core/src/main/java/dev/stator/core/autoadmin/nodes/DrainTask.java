@@ -3,12 +3,12 @@ package dev.stator.core.autoadmin.nodes;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.placement.Placement;
-import dev.stator.core.wire.AdminRequest.DrainNode;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.error.ApiError;
 import java.util.List;
 import java.util.Optional;
@@ -39,14 +39,14 @@ final class DrainTask extends NodesTask {
     @Override
     public void start() {
         NodeList before = records().nodes();
-        Optional<ClusterNode> named = before.named(request.name());
+        Optional<ClusterNode> named = before.named(request.nodeName());
         if (records().level() < FeatureLevel.MEMBERS_CHANGE) {
             fail(AdminErrors.MEMBERS_STAY);
         } else if (named.isEmpty()) {
-            fail(AdminErrors.noSuchNode(request.name()));
-        } else if (named.get().leaves() == request.leaves()) {
+            fail(AdminErrors.noSuchNode(request.nodeName()));
+        } else if (named.get().leaves() == request.drain()) {
             endUnchanged();
-        } else if (request.leaves() && named.get().has(NodeRole.STORAGE)) {
+        } else if (request.drain() && named.get().has(NodeRole.STORAGE)) {
             drainStorage(before, named.get());
         } else {
             write(before, named.get());
@@ -111,9 +111,9 @@ final class DrainTask extends NodesTask {
     private void write(NodeList before, ClusterNode node) {
         write(
                 before,
-                before.with(node.leaving(request.leaves())),
+                before.with(node.leaving(request.drain())),
                 "node '%s' is %s"
-                        .formatted(node.name(), request.leaves() ? "drained" : "drained no more"));
+                        .formatted(node.name(), request.drain() ? "drained" : "drained no more"));
     }
 
     private void refuse(String reason) {

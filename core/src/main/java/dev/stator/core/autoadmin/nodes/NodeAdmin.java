@@ -7,6 +7,9 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.NodeCall;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -45,29 +48,32 @@ public final class NodeAdmin {
                     context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
             case AdminRequest.ListPartitions(long after) ->
                     context.answerAsLeader(() -> splits.listPartitions(after), reply);
-            case AdminRequest.DescribeHeat heat ->
-                    context.answerAsLeader(() -> splits.describeHeat(heat), reply);
-            case AdminRequest.ListEvents _ ->
-                    context.answerAsLeader(context.journal()::list, reply);
             case AdminRequest.NoteEvent(String text) ->
                     context.answerAsLeader(() -> context.journal().noteOfNode(text), reply);
-            case AdminRequest.DrainNode drain ->
-                    context.submit(new DrainTask(context, drain, reply), reply);
             case AdminRequest.AddNode add ->
                     context.submit(new AddNodeTask(context, add, reply), reply);
-            case AdminRequest.RemoveNode remove -> remove(remove, reply);
-            case AdminRequest.ReplaceNode replace ->
-                    context.submit(new ReplaceTask(context, replace, reply), reply);
             case AdminRequest.ToEachNode own ->
                     throw new IllegalArgumentException("not for a tenure: " + own);
         }
     }
 
+    public void answer(ForwardedCall.AboutNodes call, Consumer<AdminResponse> reply) {
+        switch (call) {
+            case GroupCall.DescribeHeat heat ->
+                    context.answerAsLeader(() -> splits.describeHeat(heat), reply);
+            case NodeCall.DrainNode drain ->
+                    context.submit(new DrainTask(context, drain, reply), reply);
+            case NodeCall.RemoveNode remove -> remove(remove, reply);
+            case NodeCall.ReplaceNode replace ->
+                    context.submit(new ReplaceTask(context, replace, reply), reply);
+        }
+    }
+
     /** A drained node's spool may have the only copies of some entries, so it uploads first. */
-    private void remove(AdminRequest.RemoveNode request, Consumer<AdminResponse> reply) {
+    private void remove(NodeCall.RemoveNode request, Consumer<AdminResponse> reply) {
         Runnable submit =
                 () -> context.submit(new RemoveNodeTask(context, archive, request, reply), reply);
-        Optional<ClusterNode> node = context.records().nodes().named(request.name());
+        Optional<ClusterNode> node = context.records().nodes().named(request.nodeName());
         if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
             archive.settle(UPLOAD_NANOS_MAX, submit);
         } else {

@@ -3,7 +3,6 @@ package dev.stator.core.autoadmin.nodes;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
-import dev.stator.core.wire.AdminRequest.RemoveNode;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -11,6 +10,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.error.ApiError;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -42,22 +42,22 @@ final class RemoveNodeTask extends NodesTask {
     public void start() {
         NodeList before = records().nodes();
         List<NodeRole> needed =
-                before.named(request.name()).map(before::rolesOnlyOf).orElse(List.of());
-        Optional<ClusterNode> named = before.named(request.name());
+                before.named(request.nodeName()).map(before::rolesOnlyOf).orElse(List.of());
+        Optional<ClusterNode> named = before.named(request.nodeName());
         Optional<String> obstacle = named.flatMap(node -> archive.obstacleOf(node.node()));
         if (records().level() < FeatureLevel.NODES_JOIN) {
             fail(AdminErrors.NODES_STAY);
         } else if (named.isEmpty()) {
-            fail(AdminErrors.noSuchNode(request.name()));
+            fail(AdminErrors.noSuchNode(request.nodeName()));
         } else if (named.get().roles().hostReplicas() && !isDrained(named.get())) {
             fail(new ApiError.Validation(notDrained(named.get())));
         } else if (!needed.isEmpty()) {
-            fail(AdminErrors.onlyOne(request.name(), needed));
+            fail(AdminErrors.onlyOne(request.nodeName(), needed));
         } else if (obstacle.isPresent()) {
             fail(
                     new ApiError.Validation(
                             "Node '%s' has changes that the archive lacks (%s): remove it when the archive works again, or stop it first to give them up"
-                                    .formatted(request.name(), obstacle.get())));
+                                    .formatted(request.nodeName(), obstacle.get())));
         } else if (!named.get().has(NodeRole.STORAGE)
                 || context().failures().isAway(named.get().node())
                 || !hasStreams()) {
@@ -101,13 +101,13 @@ final class RemoveNodeTask extends NodesTask {
             fail(
                     new ApiError.Validation(
                             "Node '%s' does not say whether it has records of streams: try again, or stop it first"
-                                    .formatted(request.name())));
+                                    .formatted(request.nodeName())));
         } else if (untilMillis > context().wallMillis()) {
             fail(
                     new ApiError.Validation(
                             "Node '%s' has records of streams, which can be read until %s: remove it then, or stop it first to give them up"
                                     .formatted(
-                                            request.name(),
+                                            request.nodeName(),
                                             Instant.ofEpochMilli(untilMillis)
                                                     .truncatedTo(ChronoUnit.SECONDS))));
         } else {

@@ -3,12 +3,12 @@ package dev.stator.core.autoadmin.nodes;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.placement.Placement;
-import dev.stator.core.wire.AdminRequest.ReplaceNode;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +26,7 @@ final class ReplaceTask extends NodesTask {
 
     ReplaceTask(AdminContext context, ReplaceNode request, Consumer<AdminResponse> reply) {
         super(context, reply);
-        this.name = request.name();
+        this.name = request.nodeName();
         this.askedNanos = context.nowNanos();
     }
 

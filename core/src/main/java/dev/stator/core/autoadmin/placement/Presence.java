@@ -3,7 +3,7 @@ package dev.stator.core.autoadmin.placement;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
-import dev.stator.model.admin.NodeCall.ListedEvent;
+import dev.stator.model.admin.ControlCall.ListedEvent;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;

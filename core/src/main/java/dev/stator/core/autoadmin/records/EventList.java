@@ -1,10 +1,10 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ControlCall.ListedEvent;
 import dev.stator.model.codec.MalformedEncodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param version rises with every change; zero if there is no item
  */
-public record EventList(long version, List<ClusterEvent> events) {
+public record EventList(long version, List<ListedEvent> events) {
     public static final EventList NONE = new EventList(0, List.of());
 
     /**
@@ -42,10 +42,10 @@ public record EventList(long version, List<ClusterEvent> events) {
      * be present already, because a write with an unknown outcome counts as a conflict once another
      * auto-admin has written over it.
      */
-    public EventList adding(List<ClusterEvent> added, long nowMillis) {
-        List<ClusterEvent> all = new ArrayList<>(events);
+    public EventList adding(List<ListedEvent> added, long nowMillis) {
+        List<ListedEvent> all = new ArrayList<>(events);
         added.stream().filter(event -> !events.contains(event)).forEach(all::add);
-        all.sort(Comparator.comparingLong(ClusterEvent::atMillis));
+        all.sort(Comparator.comparingLong(ListedEvent::atMillis));
         all.removeIf(event -> nowMillis - event.atMillis() >= KEPT_MILLIS);
         long bytes = all.stream().mapToLong(EventList::sizeBytes).sum();
         int first = 0;
@@ -55,30 +55,30 @@ public record EventList(long version, List<ClusterEvent> events) {
         return new EventList(version + 1, all.subList(first, all.size()));
     }
 
-    private static long sizeBytes(ClusterEvent event) {
-        return EVENT_BYTES + event.text().getBytes(StandardCharsets.UTF_8).length;
+    private static long sizeBytes(ListedEvent event) {
+        return EVENT_BYTES + event.event().getBytes(StandardCharsets.UTF_8).length;
     }
 
     AttributeValue encode() {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (ClusterEvent event : events) {
+        for (ListedEvent event : events) {
             AttributesBuilder entry = new AttributesBuilder();
             entry.put(AT, new AttributeValue.N(DecimalNumber.of(event.atMillis())));
-            entry.put(TEXT, new AttributeValue.S(event.text()));
+            entry.put(TEXT, new AttributeValue.S(event.event()));
             encoded.add(entry.toMap());
         }
         return new AttributeValue.L(encoded);
     }
 
-    static List<ClusterEvent> decode(List<AttributeValue> encoded) {
-        List<ClusterEvent> events = new ArrayList<>();
+    static List<ListedEvent> decode(List<AttributeValue> encoded) {
+        List<ListedEvent> events = new ArrayList<>();
         for (AttributeValue element : encoded) {
             if (!(element instanceof AttributeValue.M(var entries))) {
                 throw new MalformedEncodingException("not an event of the cluster");
             }
             Item entry = new Item(entries);
             events.add(
-                    new ClusterEvent(
+                    new ListedEvent(
                             SystemItems.number(entry, AT), SystemItems.string(entry, TEXT)));
         }
         return events;

@@ -5,10 +5,10 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.jobs.JobWorker.Found;
 import dev.stator.core.jobs.TableMoment;
-import dev.stator.core.wire.AdminRequest.RestoreArchivedTable;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.TableContents;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +70,7 @@ final class DeletedTableSearch {
                                 moment,
                                 SystemItems.tableKey(
                                         SystemItems.sortKey(
-                                                request.accountId(), request.tableName()))));
+                                                request.account(), request.tableName()))));
     }
 
     private void await(TableMoment moment, Supplier<Optional<Found>> answer) {

@@ -9,6 +9,7 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.TableContents;
+import dev.stator.model.admin.JobCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
@@ -66,11 +67,13 @@ public final class RecoveryAdmin {
                     whenOpen(
                             () -> find(restore.source().accountId(), restore.source().name()),
                             withTable(reply, source -> restore(restore, source, reply)));
-            case AdminRequest.RestoreArchivedTable restore ->
-                    whenOpen(
-                            () -> find(restore.accountId(), restore.tableName()),
-                            found -> restoreAny(restore, found, reply));
         }
+    }
+
+    public void answer(JobCall.RestoreArchivedTable call, Consumer<AdminResponse> reply) {
+        whenOpen(
+                () -> find(call.account(), call.tableName()),
+                found -> restoreAny(call, found, reply));
     }
 
     /**
@@ -196,7 +199,7 @@ public final class RecoveryAdmin {
      * the name.
      */
     private void restoreAny(
-            AdminRequest.RestoreArchivedTable request,
+            JobCall.RestoreArchivedTable request,
             AdminResponse present,
             Consumer<AdminResponse> reply) {
         boolean wasAnother =
@@ -251,7 +254,7 @@ public final class RecoveryAdmin {
     }
 
     private void restore(
-            AdminRequest.RestoreArchivedTable request,
+            JobCall.RestoreArchivedTable request,
             TableDescriptor source,
             Consumer<AdminResponse> reply) {
         long nowMillis = context.wallMillis();
@@ -280,7 +283,7 @@ public final class RecoveryAdmin {
         }
         creation(
                         source,
-                        RestoredTables.copyOf(source, request.targetName(), nowMillis),
+                        RestoredTables.copyOf(source, request.targetTableName(), nowMillis),
                         request.atMillis(),
                         refusal,
                         reply)

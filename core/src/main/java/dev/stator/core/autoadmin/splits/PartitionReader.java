@@ -2,10 +2,10 @@ package dev.stator.core.autoadmin.splits;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.PartitionReport;
+import dev.stator.model.admin.GroupCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PartitionDescriptor;
@@ -77,7 +77,7 @@ final class PartitionReader {
             long peak) {}
 
     /** Gives rows to the partitions whose peaks are the highest. */
-    AdminResponse heatMap(AdminRequest.DescribeHeat request, HeatHistory.Window window) {
+    AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.Window window) {
         List<Candidate> all = new ArrayList<>();
         for (TableRecord record : context.tables().all()) {
             if (!isAskedFor(record, request)) {
@@ -113,10 +113,10 @@ final class PartitionReader {
                         context.wallMillis() - ageMillis, window.stepSeconds(), all.size(), rows));
     }
 
-    private static boolean isAskedFor(TableRecord record, AdminRequest.DescribeHeat request) {
+    private static boolean isAskedFor(TableRecord record, GroupCall.DescribeHeat request) {
         String account = record.table().accountId();
         return !CanaryAccount.owns(record.table())
-                && (request.accountId().isEmpty() || request.accountId().equals(account))
+                && (request.account().isEmpty() || request.account().equals(account))
                 && (request.table().isEmpty() || request.table().equals(record.table().name()));
     }
 

@@ -8,13 +8,13 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.autoadmin.splits.SplitSelector.Wish;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.SplitMessage.TableView;
+import dev.stator.model.admin.GroupCall;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
@@ -88,7 +88,7 @@ public final class SplitCoordinator {
         return new PartitionReader(context, this).list(afterGroup);
     }
 
-    public AdminResponse describeHeat(AdminRequest.DescribeHeat request) {
+    public AdminResponse describeHeat(GroupCall.DescribeHeat request) {
         return new PartitionReader(context, this)
                 .heatMap(request, history.window(request.seconds()));
     }

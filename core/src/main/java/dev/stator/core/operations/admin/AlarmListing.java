@@ -45,7 +45,7 @@ public final class AlarmListing {
 
     static void list(WatchCall.ListAlarms call, OperationContext context) {
         context.askEachNode(
-                new AdminRequest.ListAlarms(),
+                new AdminRequest.ForwardedToWatch(call),
                 answers -> {
                     AlarmListing listing = new AlarmListing();
                     for (NodeAnswer answer : answers) {

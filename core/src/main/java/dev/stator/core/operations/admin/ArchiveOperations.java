@@ -5,7 +5,6 @@ import static dev.stator.core.operations.admin.CallMembers.unlessEmpty;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
@@ -25,7 +24,7 @@ public final class ArchiveOperations {
 
     static void describe(ArchiveCall.DescribeArchive call, OperationContext context) {
         ask(
-                call.checkObjects(),
+                call,
                 context,
                 (archive, losses) ->
                         context.answer(new OperatorResponse<>(call, of(archive, losses))));
@@ -33,12 +32,12 @@ public final class ArchiveOperations {
 
     /** The losses are asked for last, so that they include those of a check that has ended. */
     public static void ask(
-            boolean checksObjects,
+            ArchiveCall.DescribeArchive call,
             OperationContext context,
             BiConsumer<ArchiveListing, ArchiveCall.Losses> then) {
         ControlPlane.forward(
                 context,
-                new AdminRequest.DescribeArchive(checksObjects),
+                ForwardedCalls.request(call, context),
                 AdminResponse.Archive.class,
                 told ->
                         ForwardedCalls.ask(

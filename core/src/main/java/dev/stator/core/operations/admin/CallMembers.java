@@ -40,11 +40,6 @@ final class CallMembers {
         return group("StartAfter", startAfter.orElse("0"));
     }
 
-    /** Returns the millisecond in which a time lies. */
-    static long millis(double seconds) {
-        return Math.floorDiv(Math.round(seconds * 1_000_000), 1_000);
-    }
-
     /** Returns empty for zero, which stands for never. */
     static Optional<Instant> time(long millis) {
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));

@@ -30,7 +30,7 @@ final class ClusterRestoreOperation {
 
     static void start(JobCall.RestoreCluster call, OperationContext context) {
         JobCall.RestoreSource source = call.source();
-        Optional<Long> atMillis = source.restoreDateTime().map(CallMembers::millis);
+        Optional<Long> atMillis = source.restoreDateTime().map(JobCall::millis);
         require(!source.from().isBlank(), "From must be a directory or s3://BUCKET/PREFIX");
         require(
                 call.first() >= 0

@@ -19,7 +19,7 @@ final class DiagnosticsListing {
         String name = call.nodeName();
         CallMembers.bounded("NodeName", name, Subject.NAME_LENGTH_MAX);
         context.askEachNode(
-                new AdminRequest.DescribeDiagnostics(name),
+                new AdminRequest.ForwardedToWatch(call),
                 answers -> context.answer(new OperatorResponse<>(call, of(name, answers))));
     }
 

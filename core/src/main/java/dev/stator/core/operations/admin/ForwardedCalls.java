@@ -6,13 +6,14 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.DerivedCodec;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiException;
 import java.util.function.Consumer;
 
-/** Forwards operators' calls to auto-admin, which checks their members. */
+/** Forwards operators' calls to auto-admin. */
 final class ForwardedCalls {
     private static final int CALL_BYTES_MAX = 64 << 10;
 
@@ -26,25 +27,29 @@ final class ForwardedCalls {
     @SuppressWarnings("unchecked") // Answered.to has paired the answer with the call.
     static <A extends ControlCall.Answer> void ask(
             ControlCall<A> call, OperationContext context, Consumer<A> then) {
-        checkEncoding(call);
         ControlPlane.forward(
                 context,
-                context.operation().isReadOnly()
-                        ? new AdminRequest.ForwardedRead(call)
-                        : new AdminRequest.ForwardedWrite(call),
+                request(call, context),
                 AdminResponse.Answered.class,
                 told -> then.accept((A) told.answer()));
     }
 
+    static AdminRequest request(ForwardedCall call, OperationContext context) {
+        checkEncoding(call);
+        return context.operation().isReadOnly()
+                ? new AdminRequest.ForwardedRead(call)
+                : new AdminRequest.ForwardedWrite(call);
+    }
+
     /** A message that its receiver cannot read would end the connection between two nodes. */
-    private static void checkEncoding(ControlCall<?> call) {
+    private static void checkEncoding(ForwardedCall call) {
         BinaryWriter out = new BinaryWriter();
-        DerivedCodec.writeControlCall(out, call);
+        DerivedCodec.writeForwardedCall(out, call);
         CallMembers.require(
                 out.size() <= CALL_BYTES_MAX,
                 "The call has more than " + CALL_BYTES_MAX + " bytes");
         try {
-            DerivedCodec.readControlCall(new BinaryReader(out.toByteArray()));
+            DerivedCodec.readForwardedCall(new BinaryReader(out.toByteArray()));
         } catch (MalformedEncodingException e) {
             throw ApiException.validation("A number of the call is negative or out of range");
         }

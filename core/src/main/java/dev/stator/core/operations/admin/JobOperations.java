@@ -20,23 +20,23 @@ final class JobOperations {
     private JobOperations() {}
 
     static void list(JobCall.ListJobs call, OperationContext context) {
-        ask(call, new AdminRequest.ListJobs(), context);
+        ask(call, ForwardedCalls.request(call, context), context);
     }
 
     static void cancel(JobCall.CancelJob call, OperationContext context) {
         CallMembers.require(call.job() > 0, "Job must be the number of a job");
-        ask(call, new AdminRequest.CancelJob(call.job()), context);
+        ask(call, ForwardedCalls.request(call, context), context);
     }
 
     static void restore(JobCall.RestoreArchivedTable call, OperationContext context) {
-        RestoreOperations.begin(
-                new AdminRequest.RestoreArchivedTable(
-                        call.accountId().orElse(context.accountId()),
+        var inAccount =
+                new JobCall.RestoreArchivedTable(
+                        Optional.of(call.accountId().orElse(context.accountId())),
                         call.tableName(),
                         call.targetTableName(),
-                        CallMembers.millis(call.restoreDateTime())),
-                context.region(),
-                context);
+                        call.restoreDateTime());
+        RestoreOperations.begin(
+                ForwardedCalls.request(inAccount, context), context.region(), context);
     }
 
     private static void ask(

@@ -9,12 +9,12 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetricSeries;
 import dev.stator.core.wire.NodeRole;
-import dev.stator.core.wire.ProcessReport;
 import dev.stator.model.admin.WatchCall;
 import dev.stator.model.admin.WatchCall.AskedNode;
 import dev.stator.model.admin.WatchCall.Datapoint;
 import dev.stator.model.admin.WatchCall.MeteringNode;
 import dev.stator.model.admin.WatchCall.MetricData;
+import dev.stator.model.admin.WatchCall.RunningProcess;
 import dev.stator.model.admin.WatchCall.Series;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +48,7 @@ final class MetricListing {
         String name = CallMembers.bounded("NodeName", call.nodeName(), NAME_LENGTH_MAX);
         MetricListing listing = new MetricListing(call.seconds(), context);
         context.askEachNode(
-                new AdminRequest.DescribeNodeMetrics(name, call.seconds()),
+                new AdminRequest.ForwardedToWatch(call),
                 answers ->
                         context.answer(
                                 new OperatorResponse<>(call, listing.ofNode(name, answers))));
@@ -56,39 +56,24 @@ final class MetricListing {
 
     static void describe(WatchCall.DescribeTableMetrics call, OperationContext context) {
         MetricListing listing = new MetricListing(call.seconds(), context);
+        CallMembers.bounded("Account", call.account(), NAME_LENGTH_MAX);
+        CallMembers.bounded("Table", call.table(), NAME_LENGTH_MAX);
         context.askEachNode(
-                new AdminRequest.DescribeTableMetrics(
-                        CallMembers.bounded("Account", call.account(), NAME_LENGTH_MAX),
-                        CallMembers.bounded("Table", call.table(), NAME_LENGTH_MAX),
-                        call.seconds()),
+                new AdminRequest.ForwardedToWatch(call),
                 answers -> context.answer(new OperatorResponse<>(call, listing.ofTable(answers))));
     }
 
     private WatchCall.NodeMetrics ofNode(String name, List<NodeAnswer> answers) {
         CallMembers.require(!name.isEmpty(), "NodeName must not be empty");
         NodeAnswer answer = answers.getFirst();
-        Optional<ProcessReport> process = Optional.empty();
+        Optional<RunningProcess> process = Optional.empty();
         if (answer.response().orElse(null) instanceof AdminResponse.NodeMetrics told) {
             CallMembers.require(told.process().isPresent(), "No node is called '" + name + "'");
             process = told.process();
             told.series().forEach(this::add);
         }
         return new WatchCall.NodeMetrics(
-                asked(name, answer, process.isPresent()),
-                answer.node().rpc(),
-                process.map(MetricListing::running),
-                data());
-    }
-
-    private static WatchCall.RunningProcess running(ProcessReport process) {
-        return new WatchCall.RunningProcess(
-                process.http(),
-                process.version(),
-                process.uptimeSeconds(),
-                process.featureLevel(),
-                process.processors(),
-                process.memoryBudgetBytes(),
-                process.nodes());
+                asked(name, answer, process.isPresent()), answer.node().rpc(), process, data());
     }
 
     /** Only routers count the requests of clients, so no other node is missed. */

@@ -12,12 +12,11 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.AdminResponse.ReplicaCounts;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.NodeCall;
-import dev.stator.model.admin.NodeCall.ListedEvent;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.NodeState;
 import dev.stator.replication.NodeId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,40 +42,12 @@ final class NodeListing {
         }
     }
 
-    static void drain(NodeCall.DrainNode call, OperationContext context) {
-        ask(call, new AdminRequest.DrainNode(checked(call.nodeName()), call.drain()), context);
-    }
-
-    static void remove(NodeCall.RemoveNode call, OperationContext context) {
-        ask(call, new AdminRequest.RemoveNode(checked(call.nodeName())), context);
-    }
-
-    static void replace(NodeCall.ReplaceNode call, OperationContext context) {
-        ask(call, new AdminRequest.ReplaceNode(checked(call.nodeName())), context);
-    }
-
-    static void events(NodeCall.ListEvents call, OperationContext context) {
-        ControlPlane.forward(
-                context,
-                new AdminRequest.ListEvents(),
-                AdminResponse.Events.class,
-                told -> {
-                    List<ListedEvent> events =
-                            told.events().stream()
-                                    .map(event ->
-                                            new ListedEvent(
-                                                    Instant.ofEpochMilli(event.atMillis()),
-                                                    event.text()))
-                                    .toList();
-                    context.answer(new OperatorResponse<>(call, new NodeCall.Events(events)));
-                });
-    }
-
-    private static String checked(String name) {
+    static <C extends NodeCall<NodeCall.Nodes> & ForwardedCall> void change(
+            C call, String name, OperationContext context) {
         require(
                 !name.isEmpty() && name.length() <= NAME_LENGTH_MAX,
                 "NodeName must have 1 to " + NAME_LENGTH_MAX + " characters");
-        return name;
+        ask(call, ForwardedCalls.request(call, context), context);
     }
 
     private static void ask(

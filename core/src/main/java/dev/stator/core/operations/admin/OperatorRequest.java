@@ -14,8 +14,8 @@ import dev.stator.model.admin.ScrubCall;
 import dev.stator.model.admin.WatchCall;
 
 /**
- * An operator's call, with its row of the catalogue. The router forwards a {@link ControlCall}. It
- * answers the others itself, from released messages to auto-admin and from what the nodes say.
+ * An operator's call, with its row of the catalogue. Auto-admin answers a {@link ControlCall}. The
+ * router makes the other answers from what auto-admin and the nodes say.
  */
 public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
     @Override
@@ -23,10 +23,11 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
         switch (call) {
             case ControlCall<?> forwarded -> ForwardedCalls.answer(forwarded, context);
             case NodeCall.ListNodes list -> NodeListing.list(list, context);
-            case NodeCall.DrainNode drain -> NodeListing.drain(drain, context);
-            case NodeCall.RemoveNode remove -> NodeListing.remove(remove, context);
-            case NodeCall.ReplaceNode replace -> NodeListing.replace(replace, context);
-            case NodeCall.ListEvents list -> NodeListing.events(list, context);
+            case NodeCall.DrainNode drain -> NodeListing.change(drain, drain.nodeName(), context);
+            case NodeCall.RemoveNode remove ->
+                    NodeListing.change(remove, remove.nodeName(), context);
+            case NodeCall.ReplaceNode replace ->
+                    NodeListing.change(replace, replace.nodeName(), context);
             case GroupCall.ListGroups list -> GroupListing.list(list, context);
             case GroupCall.ListPartitions list -> PartitionListing.list(list, context);
             case GroupCall.DescribeHeat describe -> PartitionListing.heat(describe, context);

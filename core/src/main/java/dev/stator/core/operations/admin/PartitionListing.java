@@ -68,13 +68,13 @@ final class PartitionListing {
     }
 
     static void heat(GroupCall.DescribeHeat call, OperationContext context) {
-        int seconds = within("Seconds", call.seconds(), 1, HEAT_SECONDS_MAX);
+        within("Seconds", call.seconds(), 1, HEAT_SECONDS_MAX);
         require(
                 Math.max(call.account().length(), call.table().length()) <= NAME_LENGTH_MAX,
                 "Account and Table have at most " + NAME_LENGTH_MAX + " characters");
         ControlPlane.forward(
                 context,
-                new AdminRequest.DescribeHeat(call.account(), call.table(), seconds),
+                ForwardedCalls.request(call, context),
                 AdminResponse.Heat.class,
                 told -> context.answer(new OperatorResponse<>(call, of(told.map()))));
     }

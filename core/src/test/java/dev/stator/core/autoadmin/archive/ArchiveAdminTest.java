@@ -11,6 +11,8 @@ import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
@@ -27,6 +29,10 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
@@ -80,12 +86,12 @@ class ArchiveAdminTest {
     }
 
     private ArchiveListing listing(boolean checks) {
-        return ((AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(checks)))
+        return ((AdminResponse.Archive) world.ask(new ForwardedRead(new DescribeArchive(checks))))
                 .archive();
     }
 
     private String events() {
-        return world.ask(new AdminRequest.ListEvents()).toString();
+        return world.ask(new ForwardedRead(new ListEvents())).toString();
     }
 
     private static List<Uploaded> upTo(long sequence) {
@@ -345,7 +351,7 @@ class ArchiveAdminTest {
         world.start(delta.node());
         begin();
         world.ask(new AdminRequest.AddNode(delta));
-        world.ask(new AdminRequest.DrainNode("delta", true));
+        world.ask(new ForwardedWrite(new DrainNode("delta", true)));
         GroupRoute system = new GroupRoute(GroupId.SYSTEM, NODE_A, SampleTables.MEMBERS, 1);
         world.transmit(
                 new Envelope(
@@ -365,7 +371,7 @@ class ArchiveAdminTest {
 
         assertThat(delta.orders.folded()).isEmpty();
         assertThat(port(NODE_B).orders.folded()).isPresent();
-        assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))).toString())
                 .contains("changes that the archive lacks (no route)");
     }
 
@@ -374,13 +380,13 @@ class ArchiveAdminTest {
         ScriptedArchive delta = drainDelta();
         delta.spool = new ArchiveReport.Spool(1, 1, 0, "no route");
         world.run(1_200);
-        assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))).toString())
                 .contains("changes that the archive lacks (no route)");
 
         delta.spool = new ArchiveReport.Spool(1, 1, 0, "");
         world.run(1_200);
         long demand = delta.orders.demand();
-        assertThat(world.ask(new AdminRequest.RemoveNode("delta")))
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))))
                 .isInstanceOf(AdminResponse.Nodes.class);
         assertThat(delta.orders.demand()).isNotEqualTo(demand);
     }

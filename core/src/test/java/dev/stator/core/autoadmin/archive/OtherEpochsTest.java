@@ -10,6 +10,8 @@ import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
@@ -19,9 +21,12 @@ import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -29,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -81,7 +87,7 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     private ArchiveListing listing() {
-        return ((AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(false)))
+        return ((AdminResponse.Archive) world.ask(new ForwardedRead(new DescribeArchive(false))))
                 .archive();
     }
 
@@ -131,6 +137,7 @@ class OtherEpochsTest implements OldArchivePort {
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
                         Map.of(),
+                        Set.of(),
                         List.of()));
     }
 
@@ -170,8 +177,12 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(has(recordedMillis + 1)).isFalse();
         assertThat(
                         world.ask(
-                                        new AdminRequest.RestoreArchivedTable(
-                                                ACCOUNT, "music", "target", recordedMillis + 1))
+                                        new ForwardedWrite(
+                                                new RestoreArchivedTable(
+                                                        ACCOUNT,
+                                                        "music",
+                                                        "target",
+                                                        recordedMillis + 1)))
                                 .toString())
                 .contains("is in a gap");
     }
@@ -201,7 +212,7 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(losses().losses()).isNotEmpty();
         find(first, true, new Uploaded(RUN, 5));
         assertThat(losses().losses()).isEmpty();
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString())
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
                 .containsOnlyOnce("the archive is back in its place");
     }
 

@@ -14,6 +14,7 @@ import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Gap;
@@ -25,6 +26,7 @@ import dev.stator.core.wire.BackupQuery;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
@@ -305,7 +307,7 @@ class BackupAdminTest {
         assertThat(now(backup).isLost()).isTrue();
         assertThat(losses().lostBackups()).isOne();
         assertThat(refused(restore(backup, "lost")).message()).contains("has lost items", CAUSE);
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains(backup.id());
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString()).contains(backup.id());
 
         repair();
         assertThat(now(backup)).isEqualTo(backup);
@@ -482,7 +484,8 @@ class BackupAdminTest {
         assertThat(momentOf(backup)).isEqualTo(settledMicros - 1);
         assertThat(backup.reachedMillis()).isEqualTo(settledMicros / MICROS - 1);
         assertThat(losses().shortBackups()).isOne();
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains("it is short");
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
+                .contains("it is short");
 
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(35);
         retentionMicros = settledMicros;

@@ -19,6 +19,8 @@ import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus.Gap;
@@ -28,6 +30,11 @@ import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.Job;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.JobCall.CancelJob;
+import dev.stator.model.admin.JobCall.ListJobs;
+import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.OldEpoch;
@@ -122,7 +129,7 @@ class RestoreJobTest {
     }
 
     private Job job() {
-        return ((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs().getLast();
+        return ((AdminResponse.Jobs) world.ask(new ForwardedRead(new ListJobs()))).jobs().getLast();
     }
 
     private TableStatus described() {
@@ -225,7 +232,7 @@ class RestoreJobTest {
         assertThat(job().state()).isEqualTo(Job.State.FAILED);
         assertThat(job().detail()).isEqualTo("a layer is missing");
         assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString())
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
                 .contains("has failed: a layer is missing");
         world.checkSettled();
     }
@@ -236,7 +243,7 @@ class RestoreJobTest {
         begin();
         node(NODE_A).report(JobWorker.State.DONE, ALL, "");
         world.run(1_000);
-        world.ask(new AdminRequest.CancelJob(job().id()));
+        world.ask(new ForwardedWrite(new CancelJob(job().id())));
         world.isBackfilled = true;
         world.run(6_000);
         assertThat(job().state()).isEqualTo(Job.State.CANCELLED);
@@ -245,7 +252,8 @@ class RestoreJobTest {
         begin();
         node(NODE_A).report(JobWorker.State.DONE, ALL, "");
         assertOpens();
-        assertThat(refused(new AdminRequest.CancelJob(job().id())).message()).contains("has ended");
+        assertThat(refused(new ForwardedWrite(new CancelJob(job().id()))).message())
+                .contains("has ended");
     }
 
     @Test
@@ -338,13 +346,15 @@ class RestoreJobTest {
 
         assertThat(
                         refused(
-                                new AdminRequest.RestoreArchivedTable(
-                                        ACCOUNT, TARGET, "again", loadingMillis)))
+                                new ForwardedWrite(
+                                        new RestoreArchivedTable(
+                                                ACCOUNT, TARGET, "again", loadingMillis))))
                 .isInstanceOf(ApiError.InvalidRestoreTime.class);
         assertThat(
                         world.ask(
-                                new AdminRequest.RestoreArchivedTable(
-                                        ACCOUNT, TARGET, "again", world.wallMillis())))
+                                new ForwardedWrite(
+                                        new RestoreArchivedTable(
+                                                ACCOUNT, TARGET, "again", world.wallMillis()))))
                 .isInstanceOf(AdminResponse.Table.class);
     }
 
@@ -361,8 +371,9 @@ class RestoreJobTest {
                 .isInstanceOf(ApiError.LimitExceeded.class);
         assertThat(
                         world.ask(
-                                new AdminRequest.RestoreArchivedTable(
-                                        ACCOUNT, SOURCE, TARGET, enabledMillis)))
+                                new ForwardedWrite(
+                                        new RestoreArchivedTable(
+                                                ACCOUNT, SOURCE, TARGET, enabledMillis))))
                 .isInstanceOf(AdminResponse.Table.class);
     }
 
@@ -467,7 +478,7 @@ class RestoreJobTest {
         }
 
         assertThat(begun).isEqualTo(Attempts.MAX);
-        assertThat(((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs())
+        assertThat(((AdminResponse.Jobs) world.ask(new ForwardedRead(new ListJobs()))).jobs())
                 .extracting(Job::detail)
                 .containsExactly(Attempts.FAILURE, "loading items");
     }
@@ -506,8 +517,8 @@ class RestoreJobTest {
     void moreJobsThanFitWithTheirCheckpointsAllEnd() {
         for (int i = 0; i < 210; i++) {
             world.begin(
-                    new AdminRequest.RestoreArchivedTable(
-                            ACCOUNT, SOURCE, TARGET + i, enabledMillis));
+                    new ForwardedWrite(
+                            new RestoreArchivedTable(ACCOUNT, SOURCE, TARGET + i, enabledMillis)));
             world.run(20);
         }
         world.run(1_000);
@@ -534,7 +545,7 @@ class RestoreJobTest {
                                 new JobWorker.Report(order.id(), JobWorker.State.DONE, far, ""))
                         .toList();
         world.run(10_000);
-        assertThat(((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs())
+        assertThat(((AdminResponse.Jobs) world.ask(new ForwardedRead(new ListJobs()))).jobs())
                 .hasSize(JobList.ENDED_MAX)
                 .allMatch(job -> job.state() == Job.State.DONE);
     }
@@ -574,14 +585,17 @@ class RestoreJobTest {
                                 Map.of(TableId.NONE, gaps),
                                 Map.of());
 
-        world.ask(new AdminRequest.RestoreArchivedTable(ACCOUNT, SOURCE, TARGET, enabledMillis));
+        world.ask(
+                new ForwardedWrite(
+                        new RestoreArchivedTable(ACCOUNT, SOURCE, TARGET, enabledMillis)));
 
         assertThat(Objects.requireNonNull(record(TARGET).table().settings().restore()).source())
                 .isEqualTo(first);
         assertThat(
                         refused(
-                                new AdminRequest.RestoreArchivedTable(
-                                        ACCOUNT, "deleted", "again", jumpMillis)))
+                                new ForwardedWrite(
+                                        new RestoreArchivedTable(
+                                                ACCOUNT, "deleted", "again", jumpMillis))))
                 .isInstanceOf(ApiError.InvalidRestoreTime.class)
                 .asString()
                 .contains("a wall clock was wrong");
@@ -597,7 +611,7 @@ class RestoreJobTest {
         windows =
                 List.of(new Window(record(TARGET).id(), 0, world.wallMillis() * MICROS, List.of()));
 
-        var told = (AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(false));
+        var told = (AdminResponse.Archive) world.ask(new ForwardedRead(new DescribeArchive(false)));
 
         assertThat(told.archive().tables().getLast().window()).isPresent();
     }

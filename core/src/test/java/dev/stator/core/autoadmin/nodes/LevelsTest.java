@@ -14,9 +14,8 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminRequest.DeleteTable;
-import dev.stator.core.wire.AdminRequest.DrainNode;
-import dev.stator.core.wire.AdminRequest.RemoveNode;
-import dev.stator.core.wire.AdminRequest.ReplaceNode;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -28,6 +27,10 @@ import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.FindingsTold;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -81,11 +84,12 @@ class LevelsTest {
         ClusterNode fifth = new ClusterNode(new NodeId(0xE, 5), "b");
         world.start(fifth.node());
 
-        assertThat(isTooEarly(new DrainNode("delta", true))).isEqualTo(level < 3);
+        assertThat(isTooEarly(new ForwardedWrite(new DrainNode("delta", true))))
+                .isEqualTo(level < 3);
         assertThat(isTooEarly(new AddNode(fifth))).isEqualTo(level < 4);
-        assertThat(isTooEarly(new RemoveNode("delta"))).isEqualTo(level < 4);
+        assertThat(isTooEarly(new ForwardedWrite(new RemoveNode("delta")))).isEqualTo(level < 4);
         assertThat(isTooEarly(new AddNode(fifth.inRack("r1")))).isEqualTo(level < 5);
-        assertThat(isTooEarly(new ReplaceNode("delta"))).isEqualTo(level < 5);
+        assertThat(isTooEarly(new ForwardedWrite(new ReplaceNode("delta")))).isEqualTo(level < 5);
     }
 
     @ParameterizedTest
@@ -130,11 +134,12 @@ class LevelsTest {
         begin(FeatureLevel.FIRST);
         world.ask(new AdminRequest.NoteEvent("an outage"));
         world.run(3_000);
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).doesNotContain("an outage");
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
+                .doesNotContain("an outage");
 
         world.offeredLevel = FeatureLevel.HIGHEST;
         world.run(3_000);
-        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains("an outage");
+        assertThat(world.ask(new ForwardedRead(new ListEvents())).toString()).contains("an outage");
     }
 
     /** Otherwise a node of the previous version could still join or restart. */

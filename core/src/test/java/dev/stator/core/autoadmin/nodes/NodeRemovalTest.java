@@ -9,13 +9,14 @@ import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminRequest.DrainNode;
-import dev.stator.core.wire.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
@@ -38,7 +39,8 @@ class NodeRemovalTest {
         world.lead(NODE_A);
         world.run(500);
         assertThat(world.ask(new AddNode(DELTA))).isInstanceOf(AdminResponse.NodeAdded.class);
-        assertThat(world.ask(new DrainNode("delta", true))).isInstanceOf(AdminResponse.Nodes.class);
+        assertThat(world.ask(new ForwardedWrite(new DrainNode("delta", true))))
+                .isInstanceOf(AdminResponse.Nodes.class);
         world.transmit(
                 new Envelope(
                         Address.storage(NODE_A),
@@ -60,7 +62,7 @@ class NodeRemovalTest {
     }
 
     private String removal() {
-        return world.ask(new RemoveNode("delta")).toString();
+        return world.ask(new ForwardedWrite(new RemoveNode("delta"))).toString();
     }
 
     @Test

@@ -9,11 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
+import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.replication.NodeId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,13 +79,14 @@ class RoleChangeTest {
             assertThat(world.ask(new AddNode(node.as(storage))))
                     .isInstanceOf(AdminResponse.NodeAdded.class);
         }
-        assertThat(world.ask(new RemoveNode("front")).toString())
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("front"))).toString())
                 .contains("'front' is the only one with the role router, memds");
         assertThat(world.ask(new AddNode(FRONT)).toString())
                 .contains("'front' is the only one with the role memds");
 
         world.ask(new AddNode(NODES.getFirst()));
-        assertThat(world.ask(new RemoveNode("front")).toString()).doesNotContain("front");
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("front"))).toString())
+                .doesNotContain("front");
     }
 
     @Test

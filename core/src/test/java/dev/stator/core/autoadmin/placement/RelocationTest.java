@@ -12,15 +12,12 @@ import dev.stator.core.autoadmin.records.EventList;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
-import dev.stator.core.wire.AdminRequest.DrainNode;
-import dev.stator.core.wire.AdminRequest.ListEvents;
+import dev.stator.core.wire.AdminRequest.ForwardedRead;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminRequest.ListGroups;
 import dev.stator.core.wire.AdminRequest.ListNodes;
-import dev.stator.core.wire.AdminRequest.RemoveNode;
-import dev.stator.core.wire.AdminRequest.ReplaceNode;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -33,6 +30,12 @@ import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.ControlCall.ListedEvent;
+import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.model.admin.NodeCall.RemoveNode;
+import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -81,11 +84,11 @@ class RelocationTest {
     }
 
     private String events() {
-        return world.ask(new ListEvents()).toString();
+        return world.ask(new ForwardedRead(new ListEvents())).toString();
     }
 
     private String replacement(String name) {
-        return world.ask(new ReplaceNode(name)).toString();
+        return world.ask(new ForwardedWrite(new ReplaceNode(name))).toString();
     }
 
     @Test
@@ -118,7 +121,7 @@ class RelocationTest {
         begin();
         world.changesMembers = false;
         join();
-        world.ask(new DrainNode(ALPHA, true));
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
         for (int i = 0; i < 17; i++) {
             NodeId node = new NodeId(0x10 + i, 0);
             world.start(node);
@@ -265,9 +268,10 @@ class RelocationTest {
                         Address.admin(NODE_B),
                         new PushRoutes(List.of(route(GroupId.SYSTEM.value(), NODE_B, 1)))));
         world.run(10_000);
-        world.ask(new DrainNode("delta", true));
+        world.ask(new ForwardedWrite(new DrainNode("delta", true)));
         world.run(3_000);
-        assertThat(world.ask(new RemoveNode("delta")).toString()).doesNotContain("delta");
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))).toString())
+                .doesNotContain("delta");
         world.run(10_000);
         assertThat(events())
                 .containsSubsequence(
@@ -288,7 +292,7 @@ class RelocationTest {
                         Address.storage(NODE_A),
                         Address.admin(NODE_A),
                         new PushRoutes(List.of(route(GroupId.SYSTEM.value(), NODE_A, 2)))));
-        world.ask(new DrainNode(ALPHA, true));
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
         world.run(1_500);
         world.lead(NODE_C);
         world.run(500);
@@ -321,13 +325,14 @@ class RelocationTest {
         join();
         world.crash(NODE_D);
         world.run(deadMillis);
-        assertThat(world.ask(new DrainNode(ALPHA, true)).toString())
+        assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
                 .contains("No node that runs can take the replicas", "start 'delta' first");
         assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
 
         world.restart(NODE_D);
         world.run(1_000);
-        assertThat(world.ask(new DrainNode(ALPHA, true)).toString()).contains("leaves=true");
+        assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
+                .contains("leaves=true");
     }
 
     /** The successor may have a replaced disk, which waits for the dead node until then. */
@@ -338,7 +343,8 @@ class RelocationTest {
         world.crash(NODE_A);
         world.crash(NODE_D);
         world.run(3_000);
-        assertThat(world.ask(new DrainNode(ALPHA, true)).toString()).contains("leaves=true");
+        assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
+                .contains("leaves=true");
     }
 
     @Test
@@ -346,12 +352,12 @@ class RelocationTest {
         begin();
         world.changesMembers = false;
         join();
-        world.ask(new DrainNode(ALPHA, true));
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
         world.crash(NODE_D);
         world.run(20_000);
         assertThat(events())
                 .containsOnlyOnce("no node can take the replicas of node '%s'".formatted(ALPHA));
-        assertThat(world.ask(new RemoveNode(ALPHA)).toString())
+        assertThat(world.ask(new ForwardedWrite(new RemoveNode(ALPHA))).toString())
                 .contains("is not drained yet", "'stator admin events'");
     }
 
@@ -366,7 +372,7 @@ class RelocationTest {
         begin();
         world.changesMembers = false;
         join();
-        world.ask(new DrainNode(ALPHA, true));
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
         world.run(5_000);
         world.crash(NODE_A);
         world.run(10_000);
@@ -388,8 +394,8 @@ class RelocationTest {
             world.start(spare);
             world.ask(new AddNode(new ClusterNode(spare, zone, "spare-" + zone, "", false)));
         }
-        world.ask(new DrainNode(ALPHA, true));
-        world.ask(new DrainNode(NODE_C.toString(), true));
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
+        world.ask(new ForwardedWrite(new DrainNode(NODE_C.toString(), true)));
         world.run(5_000);
 
         world.transmitted.clear();
@@ -433,11 +439,14 @@ class RelocationTest {
             world.run(10);
         }
         long askedAtMillis = world.wallMillis();
-        ClusterEvent away =
-                ((AdminResponse.Events) world.ask(new ListEvents()))
+        ListedEvent away =
+                ((ControlCall.Events)
+                                ((AdminResponse.Answered)
+                                                world.ask(new ForwardedRead(new ListEvents())))
+                                        .answer())
                         .events().stream()
                                 .filter(event ->
-                                        event.text().equals("node '%s' is down".formatted(ALPHA)))
+                                        event.event().equals("node '%s' is down".formatted(ALPHA)))
                                 .findFirst()
                                 .orElseThrow();
         assertThat(askedAtMillis - away.atMillis()).isBetween(30_000L, 30_060L);
@@ -463,9 +472,9 @@ class RelocationTest {
 
     @Test
     void theOldestEventsGoWhereTheyAreTooMany() {
-        List<ClusterEvent> many =
+        List<ListedEvent> many =
                 LongStream.range(0, 5_000)
-                        .mapToObj(at -> new ClusterEvent(at, "x".repeat(96)))
+                        .mapToObj(at -> new ListedEvent(at, "x".repeat(96)))
                         .toList();
         assertThat(EventList.NONE.adding(many, 5_000).events())
                 .isEqualTo(many.subList(5_000 - 2_048, 5_000));

@@ -19,9 +19,11 @@ import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
@@ -185,7 +187,7 @@ class TransferAdminTest {
         }
         assertThat(errorOf(export(Optional.empty()))).isInstanceOf(ApiError.LimitExceeded.class);
 
-        world.ask(new AdminRequest.CancelJob(first.id()));
+        world.ask(new ForwardedWrite(new CancelJob(first.id())));
         world.run(500);
         assertThat(outcomeOf(first).failure())
                 .map(TransferFailure::code)
