@@ -2,7 +2,7 @@ import { counted, time, visible } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, heading, manualLink, shown } from '../ui/parts.js';
-import { missingNodes, nodeLink, useAnswer } from './calls.js';
+import { missingNodes, nodeLink, processName, useAnswer } from './calls.js';
 import { byCause } from './causes.js';
 
 /** @import {Cause} from './causes.js' */
@@ -42,7 +42,10 @@ function severity({ alarms }) {
 const COLUMNS = [
   { title: 'Severity', cell: severity },
   { title: 'Alarm', kind: 'text', cell: description },
-  { title: 'Raised by', cell: ({ alarms }) => [...new Set(alarms.flatMap((alarm) => alarm.Nodes))].sort().join(', ') },
+  {
+    title: 'Raised by',
+    cell: ({ alarms }) => [...new Set(alarms.flatMap((alarm) => alarm.Nodes))].sort().map(processName).join(', '),
+  },
   { title: 'Since', cell: ({ alarms }) => time(Math.min(...alarms.map((alarm) => alarm.Since))) },
 ];
 

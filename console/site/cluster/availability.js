@@ -3,6 +3,7 @@ import { count, duration, millis, percent, time, visible, words } from '../ui/fo
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, button, card, choice, figure, heading, shown } from '../ui/parts.js';
+import { processName } from './calls.js';
 import {
   availabilityFigure,
   gaps,
@@ -85,12 +86,12 @@ const SILENCE_COLUMNS = [
 const silences = ({ Silences, Nodes }) =>
   [
     ...Silences.map((each) => ({ ...each, of: badge('All', 'bad') })),
-    ...Nodes.flatMap((node) => node.Silences.map((each) => ({ ...each, of: node.Name }))),
+    ...Nodes.flatMap((node) => node.Silences.map((each) => ({ ...each, of: processName(node.Name) }))),
   ].sort((a, b) => b.From - a.From);
 
 /** @type {Column<Availability['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
-  { title: 'Node', cell: (node) => [node.Name, ' ', node.Answer === 'NO_ANSWER' && badge('Down', 'bad')] },
+  { title: 'Node', cell: (node) => [processName(node.Name), ' ', node.Answer === 'NO_ANSWER' && badge('Down', 'bad')] },
   { title: 'Reads', kind: 'number', cell: ({ Reads }) => percent(Reads?.Availability) },
   { title: 'Writes', kind: 'number', cell: ({ Writes }) => percent(Writes?.Availability) },
   { title: 'Downtime', kind: 'number', cell: (node) => duration(node.SilentSeconds) },

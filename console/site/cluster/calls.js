@@ -80,3 +80,9 @@ export function missingNodes(nodes) {
   };
   return [named('NO_ANSWER', 'down or unreachable'), named('OLDER', 'too old to report it')];
 }
+
+/**
+ * The one process of `stator start` reports under the name "embedded".
+ * @param {string} name
+ */
+export const processName = (name) => (name === 'embedded' ? 'This server' : name);

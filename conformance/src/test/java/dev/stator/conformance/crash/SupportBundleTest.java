@@ -53,6 +53,11 @@ class SupportBundleTest {
 
     /** Returns the files of a new bundle. */
     private Map<String, String> bundle(int seconds, String endpoints) throws IOException {
+        return bundle(seconds, endpoints, 0);
+    }
+
+    private Map<String, String> bundle(int seconds, String endpoints, int expectedCode)
+            throws IOException {
         Path file = directory.resolve(++bundles + ".zip");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, UTF_8);
@@ -63,7 +68,7 @@ class SupportBundleTest {
                                 "--output=" + file,
                                 "--timeout=" + seconds,
                                 "--endpoint=" + endpoints);
-        assertThat(exitCode).as(out.toString(UTF_8)).isZero();
+        assertThat(exitCode).as(out.toString(UTF_8)).isEqualTo(expectedCode);
         Map<String, String> files = new TreeMap<>();
         try (ZipFile zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : zip.stream().toList()) {
@@ -78,7 +83,7 @@ class SupportBundleTest {
                 .contains(
                         out.toString(UTF_8)
                                 .lines()
-                                .skip(1)
+                                .filter(line -> line.startsWith("  "))
                                 .map(String::strip)
                                 .reduce("", (all, line) -> all + "\n" + line));
         return files;
@@ -186,7 +191,7 @@ class SupportBundleTest {
     void aServerThatNeverAnswersIsGivenUpInTime() throws IOException {
         try (ServerSocket silent = silentServer()) {
             Map<String, String> files =
-                    bundle(1, "http://user:m4rked@127.0.0.1:" + silent.getLocalPort());
+                    bundle(1, "http://user:m4rked@127.0.0.1:" + silent.getLocalPort(), 1);
             assertThat(files).containsOnlyKeys("README.txt", "tool.txt");
             assertThat(files.get("README.txt"))
                     .contains("health.txt: no answer within 1 s", "nodes/: ");

@@ -121,6 +121,13 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void theLauncherWarnsOfAnUnknownValueOfStatorAot() throws IOException {
+        assertThat(heapFlags(Map.of("STATOR_AOT", "nope"), "start"))
+                .contains("STATOR_AOT is 'nope'");
+        assertThat(heapFlags(Map.of("STATOR_AOT", "off"), "start")).doesNotContain("STATOR_AOT");
+    }
+
+    @Test
     void theLauncherLeavesTheHeapOfTheUserAndThatOfDataInMemory(@TempDir Path directory)
             throws IOException {
         Path file = Files.writeString(directory.resolve("stator.yaml"), "port: 0\ninMemory: true");

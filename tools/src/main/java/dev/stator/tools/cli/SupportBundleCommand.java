@@ -70,7 +70,7 @@ final class SupportBundleCommand implements Callable<Integer> {
                 .exitCodeList(
                         ExitCodes.of(
                                 "The file was written, even if parts are missing.",
-                                "The file could not be written."));
+                                "No server has given any data, or the file could not be written."));
     }
 
     CommandSpec spec() {
@@ -95,6 +95,7 @@ final class SupportBundleCommand implements Callable<Integer> {
         String usual = "stator-support-" + now.toString().replaceAll("[-:]", "") + ".zip";
         Path file = Objects.requireNonNullElse(output.<Path>getValue(), Path.of(usual));
         List<String> missing;
+        boolean isAnswered;
         try (ClientLoop loop = new ClientLoop(server.authorities());
                 Bundle bundle = new Bundle(create(file), now)) {
             bundle.add("tool.txt", versions());
@@ -102,11 +103,15 @@ final class SupportBundleCommand implements Callable<Integer> {
             // The collector's deadline comes first.
             endpoints.forEach(each ->
                     clients.add(() -> new WaitingClient(loop, each, credentials, seconds + 1)));
-            new Collector(clients, bundle, Duration.ofSeconds(seconds)).collect();
+            isAnswered = new Collector(clients, bundle, Duration.ofSeconds(seconds)).collect();
             missing = bundle.missing();
         }
         out.println("wrote " + file + (missing.isEmpty() ? "" : ". It lacks:"));
         missing.forEach(line -> out.println("  " + line));
+        if (!isAnswered) {
+            throw new IOException(
+                    "no server has given any data: check --endpoint and the access key");
+        }
         return ToolsCommand.OK;
     }
 

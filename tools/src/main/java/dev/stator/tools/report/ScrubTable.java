@@ -74,6 +74,10 @@ public final class ScrubTable {
     }
 
     public String forPeople() {
+        return forPeople(archive);
+    }
+
+    String forPeople(Optional<ScrubbedArchive> shown) {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("partition", "table", "verified", "against"));
         for (ScrubbedGroup group : groups) {
@@ -91,7 +95,7 @@ public final class ScrubTable {
                                 .formatted(
                                         node.node(),
                                         node.files().map(ScrubTable::files).orElse("no answer"))));
-        archive.ifPresent(told -> lines.addAll(told.forPeople()));
+        shown.ifPresent(told -> lines.addAll(told.forPeople()));
         lines.addAll(losses.lines());
         if (!isOn) {
             lines.add("the scrub begins at feature level 9");

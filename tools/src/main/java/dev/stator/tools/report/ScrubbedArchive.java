@@ -52,16 +52,18 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
     }
 
     /**
-     * Counts the findings that are open or new. A contradiction is the late echo of a partition's
+     * Keeps the findings that are open or new. A contradiction is the late echo of a partition's
      * own finding, so it counts only while it is open.
      */
-    long findingsSince(Instant time) {
-        return findings.stream()
-                .filter(finding ->
-                        finding.open()
-                                || (!finding.found().isBefore(time)
-                                        && !finding.kind().equals("CONTRADICTED")))
-                .count();
+    ScrubbedArchive since(Instant time) {
+        return new ScrubbedArchive(
+                archive,
+                findings.stream()
+                        .filter(finding ->
+                                finding.open()
+                                        || (!finding.found().isBefore(time)
+                                                && !finding.kind().equals("CONTRADICTED")))
+                        .toList());
     }
 
     List<String> forPeople() {

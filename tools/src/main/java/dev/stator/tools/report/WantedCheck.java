@@ -49,7 +49,12 @@ final class WantedCheck {
         return isVerified() || failures >= FAILURES_MAX;
     }
 
+    /** Returns the last answer, without the findings that were closed before the check. */
+    Optional<ScrubbedArchive> result() {
+        return last.map(archive -> since == null ? archive : archive.since(since));
+    }
+
     long findings() {
-        return last.map(archive -> since == null ? 0 : archive.findingsSince(since)).orElse(0L);
+        return result().map(archive -> archive.findings().size()).orElse(0);
     }
 }

@@ -172,7 +172,7 @@ public final class WantedScrub {
                                                             .formatted(objects.findings()),
                                             notVerified());
                 };
-        return last.forPeople()
+        return last.forPeople(objects.result())
                 + System.lineSeparator()
                 + verdict
                 + (last.lost() == 0 ? "" : "; lost backups and recovery windows: " + last.lost());

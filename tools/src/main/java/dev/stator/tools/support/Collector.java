@@ -78,9 +78,11 @@ public final class Collector {
     }
 
     /**
+     * Returns whether a server has given any part.
+     *
      * @throws IOException if the bundle cannot be written
      */
-    public void collect() throws IOException, InterruptedException {
+    public boolean collect() throws IOException, InterruptedException {
         DescribeAvailability lastDay =
                 new DescribeAvailability(
                         Optional.of(-DAY_SECONDS),
@@ -109,21 +111,25 @@ public final class Collector {
                                 !addWidest("availability.json", lastDay, Collector::askedFor)
                                         .isEmpty());
         try {
-            runAll(parts, parts.size());
+            return runAll(parts, parts.size());
         } finally {
             calls.shutdownNow();
         }
     }
 
-    private static void runAll(List<Callable<Boolean>> parts, int atOnce)
+    /** Returns whether any part was added. */
+    private static boolean runAll(List<Callable<Boolean>> parts, int atOnce)
             throws IOException, InterruptedException {
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(atOnce, Thread.ofVirtual().factory())) {
+            boolean hasAdded = false;
             for (Future<Boolean> part : threads.invokeAll(parts)) {
                 if (part.state() == Future.State.FAILED) {
                     throw new IOException(part.exceptionNow().getMessage(), part.exceptionNow());
                 }
+                hasAdded |= part.resultNow();
             }
+            return hasAdded;
         }
     }
 

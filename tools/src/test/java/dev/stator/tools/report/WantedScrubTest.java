@@ -70,6 +70,15 @@ class WantedScrubTest {
         assertThat(outcomeOf(finding("CONTRADICTED", NOW, false, 3))).isEqualTo(Outcome.EQUAL);
     }
 
+    @Test
+    void aFindingThatWasClosedBeforeTheCheckIsNotRepeated() {
+        take("\"Checking\":true");
+        take(finding("OBJECT_ALTERED", EARLIER, false, 3));
+        assertThat(wanted.forPeople()).doesNotContain("object altered");
+        take(finding("OBJECT_ALTERED", NOW, false, 3));
+        assertThat(wanted.forPeople()).contains("object altered in partition 3 (closed)");
+    }
+
     private Outcome outcomeOf(String archive) {
         take(archive);
         return wanted.outcome();
