@@ -1,6 +1,7 @@
 package dev.stator.interchange;
 
 import java.util.Collection;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -45,5 +46,10 @@ public final class Shown {
                 + (PLAIN_WORD.matcher(word).matches()
                         ? word
                         : "'" + word.replace("'", "'\\''") + "'");
+    }
+
+    /** Returns a number with its noun, such as "1 row" or "2,000 rows". */
+    public static String counted(long count, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
     }
 }

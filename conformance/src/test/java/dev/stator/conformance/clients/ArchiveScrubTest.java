@@ -63,7 +63,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
             assertThat(scrubNow(stator, 1))
                     .contains(
                             "two against two: c and the archive differ from the other replicas in 1 row",
-                            "wrong: c differed from two other copies; healed 1 row",
+                            "wrong: c differed from two other copies; repaired 1 row",
                             "archive: the archive differs from the replicas in 1 row");
             assertThat(evidence("zone-c")).hasSize(1);
             assertThat(admin(stator, "health", "--json").text()).contains("SCRUB_FINDING");

@@ -55,7 +55,7 @@ class DamagedArchiveTest {
         }
         assertThat(DisasterTest.verify(1, archive))
                 .containsPattern("lost .*backup of-large")
-                .containsPattern("whole .*backup of-small");
+                .containsPattern("intact .*backup of-small");
         assertRestIsRecovered(archive, "--backup=of-large");
         assertRestIsRecovered(archive, "--table=large");
 

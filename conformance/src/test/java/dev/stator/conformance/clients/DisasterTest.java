@@ -302,7 +302,7 @@ class DisasterTest {
         assertThat(verify(0, archive, keyFlag()))
                 .contains("table late", "backup nightly of orders", "The archive is intact");
         assertThat(verify(0, archive, keyFlag(), "--backup=" + backup))
-                .contains("whole", earlyItems.size() + " items");
+                .contains("intact", earlyItems.size() + " items");
         assertThat(verify(2, archive)).contains("no key file is configured");
     }
 

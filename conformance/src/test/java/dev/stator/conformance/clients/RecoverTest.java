@@ -95,7 +95,8 @@ class RecoverTest {
             assertThat(recover(List.of(zone), Optional.empty(), target)).as("%s", lines).isTrue();
 
             assertThat(lines.getLast()).contains("40 items: they may be stale");
-            assertThat(lines).anyMatch(line -> line.startsWith("  The newest item is of 20"));
+            assertThat(lines)
+                    .anyMatch(line -> line.startsWith("  The newest item was written at 20"));
             assertThat(root.toFile().list()).noneMatch(name -> name.startsWith("stator-recover"));
             List<Map<String, AttributeValue>> written =
                     IntStream.range(0, 40).mapToObj(ReleasedDirectoryTest::item).toList();
@@ -140,7 +141,7 @@ class RecoverTest {
         Path other = unpacked("format-8");
         Optional<Path> output = Optional.of(root.resolve("output"));
         assertThatThrownBy(() -> recover(List.of(one, other), output, Optional.empty()))
-                .hasMessageContaining("are of different clusters");
+                .hasMessageContaining("belong to different clusters");
         assertThatThrownBy(() -> recover(List.of(root), output, Optional.empty()))
                 .hasMessageContaining("is no data directory");
         assertThatThrownBy(() ->

@@ -82,7 +82,7 @@ class ReleasedArchiveTest {
                         "The archive is intact",
                         "2025-11-24T04:38:50.256Z");
         assertThat(DisasterTest.verify(0, archive, "--backup=deleted$DeletedTableBackup"))
-                .contains("whole", " 8 items");
+                .contains("intact", " 8 items");
     }
 
     @Test

@@ -79,7 +79,7 @@ class ClusterHealthTest {
                 .untilAsserted(() ->
                         assertThat(admin("groups").text().lines().skip(1))
                                 .isNotEmpty()
-                                .allMatch(line -> line.contains("gamma (away)")));
+                                .allMatch(line -> line.contains("gamma (down)")));
 
         cluster.kill("beta");
         checkWithoutQuorum();

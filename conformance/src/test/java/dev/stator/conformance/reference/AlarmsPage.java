@@ -24,7 +24,7 @@ public final class AlarmsPage {
             - **Health problems** are listed by `stator admin health`. Their names are the `Kind` in its JSON.
             - **Prometheus alerts** come from the file `rules.yaml` in the package's `lib/monitoring`. Its alert `StatorAlarm` forwards the alarms of the nodes.
 
-            Several alarms use a *burn rate*. The availability objective lets 1 of 10,000 requests fail. The burn rate is *fast* if 14.4 times as many have failed, both in the last hour and in the last 5 minutes. It is *slow* at 6 times as many, in the last 6 hours and the last 30 minutes. At least 5 requests must have failed, or 60 calls of a canary. The 9 s around the loss of a node do not count. These alarms can last for up to 30 minutes after a short outage.
+            Several alarms use a *burn rate*. The availability objective lets 1 of 10,000 requests fail. The burn rate is *fast* if 14.4 times as many have failed, both in the last hour and in the last 5 minutes. It is *slow* at 6 times as many, in the last 6 hours and the last 30 minutes. At least 5 requests must have failed, or 60 calls of a canary. The 9 s around the loss of a node do not count, at most three times in 3 minutes. A restart clears the counts. These alarms can last for up to 30 minutes after a short outage.
             """;
 
     private record Entry(String name, String meaning, String action, List<String> otherReports) {}

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class ConfigurationPage {
     private static final String VALUES =
             """
-            A value that is exactly `${NAME}` is replaced by that environment variable, which must be set. Inside `{ }` and `[ ]`, YAML needs quotes around it. Other placeholders are refused, such as `${HOME}/data`, `${NAME:-default}`, `$NAME` or `!env NAME`: put the entire value into one variable.
+            A value that is exactly `${NAME}` is replaced by that environment variable, which must be set. Inside `{ }` and `[ ]`, YAML needs quotes around it. Other placeholders are refused, such as `${HOME}/data`, `${NAME:-default}`, `$NAME` or `!env NAME`: put the entire value into one variable. `$name` in lower case is refused only if that variable is set, because a secret may begin with `$`. A URL is refused if its host has an underscore.
 
             `dataDir`, `archive` and `bucketStore` refuse a directory name that was probably meant as something else, such as `nas:/export`, `127.0.0.1:9000`, `off` or `~/data`. Give the full path, or write `./off`. If a directory of that name already holds data, the server uses it and logs a warning.
             """;
@@ -65,7 +65,7 @@ public final class ConfigurationPage {
                                         markdown(each.help())))
                         .toList());
         page.add(
-                "For S3, a server also reads the variables of the AWS SDK, `AWS_CA_BUNDLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. A web identity's token goes to Amazon unless `AWS_ENDPOINT_URL_STS` is set. A profile with `role_arn` takes its authorities from `-Djavax.net.ssl.trustStore`. SSO is not supported. A `credential_process` has no time limit, so run it under `timeout`.");
+                "For S3, a server also reads the variables of the AWS SDK, `AWS_CA_BUNDLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Without `HTTPS_PROXY`, it uses `HTTP_PROXY` for HTTPS too. A web identity's token goes to Amazon unless `AWS_ENDPOINT_URL_STS` is set. A profile with `role_arn` takes its authorities from `-Djavax.net.ssl.trustStore`. SSO is not supported. A `credential_process` has no time limit, so run it under `timeout`.");
         page.add(
                 "These are the tuning flags of a server. The second line is added for `stator node` on up to three processors. Where Linux has transparent huge pages, they are used too.");
         page.code(

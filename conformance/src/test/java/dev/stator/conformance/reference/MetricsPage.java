@@ -13,7 +13,7 @@ public final class MetricsPage {
             [Monitor](../operate/monitor.md) says how to collect these. Each process reports only itself, so add up the counters of all nodes. For the gauges of tables, take the maximum. For index lag and expired items, take the maximum of the seconds and the sum of the rest.
 
             - `access` is `read` or `write`. `index` is empty for the table itself, which includes its local indexes.
-            - A process has series for at most 1,000 tables and indexes. Further ones count as the table `(others)`.
+            - A process has series for at most 1,000 tables and indexes. Further ones count as the table `(others)`, until one of the 1,000 has been idle for 10 minutes.
             - The nodes of `stator start` are `node-a`, `node-b` and `node-c` in the label `node`, and `a`, `b` and `c` in the label `member`. It has no metrics of roles, clocks, timestamps or connections between nodes.
             """;
 

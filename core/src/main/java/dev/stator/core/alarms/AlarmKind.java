@@ -117,7 +117,7 @@ public enum AlarmKind {
                             "refuses damaged keys",
                             "is not salvaged yet",
                             "is damaged and starts empty",
-                            "the replica of … has stopped after an error",
+                            "the replica of partition … has stopped after an error",
                             "could not be applied"))),
     SCRUB_FINDING(
             "ScrubFinding",

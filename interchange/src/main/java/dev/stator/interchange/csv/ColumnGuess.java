@@ -115,7 +115,7 @@ final class ColumnGuess {
         }
         return DecimalMark.isNumber(cell)
                 ? Remark.ofType(
-                        told + " would not come back from a number as it is",
+                        told + " would change if it were stored as a number",
                         name,
                         "N",
                         "imports it as numbers")
@@ -201,7 +201,7 @@ final class ColumnGuess {
             Remark typed =
                     Remark.ofType(
                             Shown.text(name)
-                                    + ": text, since its mark may stand between thousands or before decimals",
+                                    + ": text, since its comma or point may separate thousands or decimals",
                             name,
                             "N",
                             "imports it as numbers");

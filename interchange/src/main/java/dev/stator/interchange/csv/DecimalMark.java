@@ -113,7 +113,7 @@ final class DecimalMark {
         }
         throw new CellType.BadCellException(
                 new Remark(
-                        "the comma may stand between thousands or before decimals: " + cell,
+                        "the comma may separate thousands or decimals: " + cell,
                         "; --decimal-comma if it is the decimal one",
                         "; write numbers like 1234.56"));
     }

@@ -107,7 +107,7 @@ final class FolderBucket implements Bucket {
                         TransferFailure.LIMIT_EXCEEDED,
                         "The folder '"
                                 + Shown.text(own)
-                                + "' lies too deep, or has more than "
+                                + "' is nested too deeply, or has more than "
                                 + NAMES_MAX
                                 + " entries");
             }

@@ -92,7 +92,7 @@ final class ArchiveVerification {
         boolean isSound = summary.damage().isEmpty();
         for (Planned planned : plan.entries()) {
             Entry entry = planned.entry();
-            String state = entry.state() == State.LOST ? "lost" : "whole";
+            String state = entry.state() == State.LOST ? "lost" : "intact";
             String what;
             switch (planned) {
                 case OldBackup old -> {
@@ -189,7 +189,7 @@ final class ArchiveVerification {
             String state =
                     entry.state() == State.LEFT_OUT
                             ? "left out"
-                            : entry.state() == State.LOST ? "lost" : "whole";
+                            : entry.state() == State.LOST ? "lost" : "intact";
             String detail = entry.detail();
             try {
                 detail =
@@ -204,7 +204,7 @@ final class ArchiveVerification {
                 state = "lost";
                 detail = e.getMessage();
             }
-            isSound &= state.equals("whole");
+            isSound &= state.equals("intact");
             say(ROW.formatted(state, entry.accountId(), nameOf(entry) + ": " + detail));
         }
         archive.read(OldArchive.View::damage).forEach(damage -> say("damage    " + damage));
@@ -242,7 +242,8 @@ final class ArchiveVerification {
             long count = read.itemCount();
             progress.show(() -> "reading the backup: " + count + " items");
         }
-        return "%d items, %d bytes".formatted(read.itemCount(), read.sizeBytes());
+        return "%d item%s, %d bytes"
+                .formatted(read.itemCount(), read.itemCount() == 1 ? "" : "s", read.sizeBytes());
     }
 
     private void say(String line) {

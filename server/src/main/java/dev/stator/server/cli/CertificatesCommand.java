@@ -43,7 +43,8 @@ final class CertificatesCommand implements Callable<Integer> {
                     .type(Integer.class)
                     .defaultValue(Integer.toString(DAYS_DEFAULT))
                     .paramLabel("N")
-                    .description("How many days the certificates of the nodes are valid.")
+                    .description(
+                            "How many days the certificates of the nodes are valid, up to 36500. A new authority is valid for 3650.")
                     .build();
     private final OptionSpec renew =
             SharedOptions.flag(

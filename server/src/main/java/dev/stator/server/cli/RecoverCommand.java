@@ -45,7 +45,7 @@ final class RecoverCommand implements Callable<Integer> {
                     .arity("0..*")
                     .paramLabel("DIR")
                     .description(
-                            "The data directory of a stopped node or of 'stator start'. Give all that remain, including damaged ones.")
+                            "The data directory of a stopped node or of 'stator start'. Give all that remain, including damaged ones, 200 at most.")
                     .build();
 
     private final ArchiveChoice archive = new ArchiveChoice();
@@ -65,7 +65,7 @@ final class RecoverCommand implements Callable<Integer> {
             option(
                             "--output",
                             "FOLDER",
-                            "Write each table to FOLDER/ACCOUNT/TABLE. With --endpoint, the files are kept after their import.")
+                            "Write each table to FOLDER/ACCOUNT/TABLE: its settings to schema.json, and its items to data/, as compressed DynamoDB JSON. With --endpoint, the files are kept after their import.")
                     .type(Path.class)
                     .build();
     private final OptionSpec accounts =
@@ -82,7 +82,7 @@ final class RecoverCommand implements Callable<Integer> {
             option(
                             "--credentials",
                             "FILE",
-                            "A credentials file of the new cluster, with a key for each account.")
+                            "A credentials file of the new cluster, with a key for each account. Without it, a single account's tables go to the account of your AWS key. Otherwise each account's number is used as its key.")
                     .type(Path.class)
                     .build();
     private final OptionSpec profile =
@@ -136,7 +136,8 @@ final class RecoverCommand implements Callable<Integer> {
                 .description(
                         "Use it when a cluster has lost its quorum permanently, or when a backup is damaged. It writes the tables into another cluster or into files, and changes nothing in the directories or the archive.",
                         "It reads each partition from its most recent replica, and takes damaged key ranges from the other replicas. The report lists what may be missing or stale. With the directory of only one node, items may be stale even if the exit code is 0.",
-                        "After an interruption or exit code 1, run the same command again to continue.")
+                        "After an interruption or exit code 1, run the same command again in the same directory to continue. Without --output, its files are in a folder stator-recover-ID there until it ends.",
+                        "It refuses the directory of a running node, and directories of different clusters. Its memory grows with the partitions and the write-ahead logs, and not with the items.")
                 .footer(
                         "The findings of the report:",
                         "  damaged       a file is damaged or missing; the lines of the tables say what that costs",
@@ -144,6 +145,7 @@ final class RecoverCommand implements Callable<Integer> {
                         "  stale         log entries that may have changed these items are lost",
                         "  torn          an item lacks a transaction that other items have",
                         "  unconfirmed   too few directories are left to prove that they have the last writes",
+                        "  note          something that costs no data",
                         "Stream records, client tokens and backups are not recovered. If a table's definition is lost, its items are written to unnamed/ID in the output: load them with 'stator import --key'.",
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",

@@ -39,6 +39,7 @@ final class StartCommand implements Callable<Integer> {
                         "  tls: {certificate: cert.pem, key: key.pem}",
                         "  metrics: 10.0.0.1:9464          # Prometheus scrapes /metrics here",
                         "The flags of DynamoDB Local work too: -inMemory, -port, -dbPath (as --data-dir) and -cors (as --allowed-origins). -sharedDb, -delayTransientStatuses, -optimizeDbBeforeStartup and -disableTelemetry have no effect.",
+                        "With the command line of DynamoDB Local, GET / answers 400 as it does there. With 'stator start' it answers 200.",
                         "Examples:",
                         "  stator start                             # port 8000, data in ./stator-data",
                         "  stator start --port 0 --in-memory        # a temporary server on a free port",

@@ -37,7 +37,7 @@ final class VerifyCommand implements Callable<Integer> {
                     "--state",
                     Path.class,
                     "FILE",
-                    "Save the progress in this file. Default: a file in ~/.local/state/stator.");
+                    "Save the progress in this file. Default: a file in ~/.local/state/stator, or below XDG_STATE_HOME if that is set.");
     private final OptionSpec restart =
             OptionSpec.builder("--restart")
                     .type(boolean.class)
@@ -58,10 +58,13 @@ final class VerifyCommand implements Callable<Integer> {
         spec.addOption(state).addOption(restart);
         spec.usageMessage()
                 .description(
-                        "It reads all stored data, checks the checksums, and changes nothing. An interrupted run continues where it stopped.")
+                        "It reads all stored data, checks the checksums, and changes nothing. It does not compare an archive with the replicas; the scrub does that.",
+                        "For an archive, the rights to get and list objects are enough. A folder of the archive that this host cannot read counts as lost.",
+                        "In a data directory it reads the write-ahead log and the store, but not stream records or pending uploads. With more than three nodes, one directory has only some partitions, and the others are listed as missing.",
+                        "An interrupted run continues where it stopped. It starts over after seven days, or if a node has used the directory meanwhile.")
                 .footer(
                         "For an archive, each table and backup is listed with a state:",
-                        "  whole       it can be restored",
+                        "  intact      it can be restored",
                         "  damaged     a part of its recovery window is lost; the times that are listed can be restored",
                         "  behind      its recovery window ends more than 5 minutes before the archive's last write",
                         "  lost        it cannot be restored",

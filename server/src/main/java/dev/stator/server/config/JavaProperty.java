@@ -15,7 +15,7 @@ public enum JavaProperty {
             "stator.shards",
             Form.SHARDS,
             "",
-            "The number of shards (threads) over which a node spreads its replicas: 1, 2, 4, 8 or 16. The default depends on the number of processors."),
+            "The number of shards (threads) over which a node spreads its replicas: 1, 2, 4, 8 or 16. A new cluster takes one for every four processors of its smallest node with replicas, and 'stator start' one for every six, rounded down to one of these numbers."),
     SPLIT_SIZE_BYTES(
             "stator.split.sizeBytes",
             Form.POSITIVE,
@@ -45,7 +45,7 @@ public enum JavaProperty {
             "stator.changeLog.budgetMiB",
             Form.ANY,
             "",
-            "The disk space for stream records on a node. The default is a tenth of the free space, and 64 with --in-memory."),
+            "The disk space for stream records on a node. The default is a tenth of the space that is free at the start, and at least 1 GiB (a tenth of a disk below 10 GiB). With --in-memory it is 64."),
     DIRECT_FILES(
             FileDisk.DIRECT_PROPERTY,
             Form.ANY,
@@ -88,7 +88,7 @@ public enum JavaProperty {
             "stator.archiveUploadMillis",
             Form.ANY,
             30_000,
-            "The time between a node's uploads to the archive. 'stator start' has a shorter default."),
+            "The time between a node's uploads to the archive. In 'stator start' the default is 5000."),
     ARCHIVE_SETTLE_MILLIS(
             "stator.archiveSettleMillis",
             Form.ANY,

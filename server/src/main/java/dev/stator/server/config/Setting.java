@@ -145,14 +145,14 @@ public final class Setting<T> {
                     .only(Command.NODE)
                     .notSecret()
                     .help(
-                            "Keep the cluster at or below this feature level, so that an upgrade can be rolled back.")
+                            "Keep the cluster at or below this feature level, so that an upgrade can be rolled back. A cluster that forms below level 7 has one node shard.")
                     .orElse(Integer.toString(FeatureLevel.HIGHEST));
     public static final Setting<Boolean> CANARIES =
             key("canaries", Parsers.SWITCH)
                     .only(Command.NODE)
                     .notSecret()
                     .help(
-                            "Run a canary in each zone, which sends test requests through the http port of every router. To turn the canaries off, set false on all nodes.")
+                            "Run a canary in each zone, which sends test requests through the http port of every router. It accepts any certificate that has not expired. Its periods grow with every ten nodes. The canaries share a hidden table, whose partitions count among the nodes' replicas. To turn the canaries off, set false on all nodes; their table stays.")
                     .orElse("true");
     public static final Setting<Optional<RpcTlsConfig>> RPC_TLS =
             key("rpcTls", Parsers.section(RpcTlsConfig.KEYS, RpcTlsConfig::read))
@@ -234,7 +234,7 @@ public final class Setting<T> {
                     .flag("--scrub-rate")
                     .notSecret()
                     .help(
-                            "Limit how fast a node checks the partitions that it leads, in MiB per second.")
+                            "Limit how fast a node checks the partitions that it leads, in MiB per second. A pass uses an eighth of it, unless it is a quarter of a period late, or an operator waits for it.")
                     .orElse(Long.toString(ScrubLimits.DEFAULT.bytesPerSecond() >> 20));
     public static final Setting<ThrottlingMode> THROTTLING =
             key("throttling", Parser.text("MODE", Parsers::throttling))
@@ -247,7 +247,7 @@ public final class Setting<T> {
             key("alarmWebhooks", Parser.words("URLS", Parsers::webhooks))
                     .secret()
                     .help(
-                            "Post alarms to these URLs in the format of Alertmanager, 8 URLs at most. A URL without a path gets /api/v2/alerts; USER:PASSWORD@HOST uses basic authentication. Each change is posted, and all firing alarms every 30 s. The labels are alertname, severity, cluster, node and subject.")
+                            "Post alarms to these URLs in the format of Alertmanager, 8 URLs at most. A URL without a path gets /api/v2/alerts; USER:PASSWORD@HOST uses basic authentication. Each change is posted, and all firing alarms every 30 s. The labels are alertname, severity, cluster, node and subject, and the annotations are summary and page. Alertmanager ends the alarms of a dead node after 4 minutes.")
                     .orElse(List.of(), "none");
 
     // ---- The archive
@@ -257,7 +257,7 @@ public final class Setting<T> {
                     .flag("--archive")
                     .notSecret()
                     .help(
-                            "The archive, which holds backups and the changes for point-in-time recovery: a directory or s3://BUCKET/PREFIX. Without it, 'stator start' keeps an archive in its data directory, and a cluster of 'stator node' has no backups.")
+                            "The archive, which holds backups and the changes for point-in-time recovery: a directory or s3://BUCKET/PREFIX. Several clusters may share it. Without it, 'stator start' keeps an archive in its data directory, and a cluster of 'stator node' has no backups.")
                     .optional();
     public static final Setting<Optional<URI>> ARCHIVE_ENDPOINT =
             key("archiveEndpoint", Parser.text("URL", Parsers::s3Endpoint))
@@ -277,7 +277,7 @@ public final class Setting<T> {
                     .flag("--archive-region")
                     .notSecret()
                     .help(
-                            "The region of the archive's bucket. Without it, the profile's region or AWS_REGION is used.")
+                            "The region of the archive's bucket. Without it, the profile's region or AWS_REGION is used, else us-east-1 if an endpoint is set.")
                     .optional();
     public static final Setting<Optional<S3Access.Addressing>> ARCHIVE_ADDRESSING =
             key("archiveAddressing", Parsers.S3_STYLE)
@@ -290,7 +290,7 @@ public final class Setting<T> {
                     .flag("--archive-key-file")
                     .notSecret()
                     .help(
-                            "Encrypt the archive with the first key in this file. Further keys, one per line, only decrypt. 'openssl rand -hex 32' creates a key.")
+                            "Encrypt the archive with the first key in this file. Further keys, one per line, only decrypt. It may hold 100, and is read at the start. 'openssl rand -hex 32' creates a key.")
                     .optional();
     public static final Setting<Optional<Integer>> ARCHIVE_SPOOL_MIB =
             key("archiveSpool", Parsers.MIB)
@@ -298,14 +298,15 @@ public final class Setting<T> {
                     .notSecret()
                     .help(
                             "Queue at most this many MiB of changes on each node's disk while the archive is unreachable. Beyond that, the recovery windows get a gap.")
-                    .optional("a tenth of the free disk space");
+                    .optional(
+                            "a tenth of the free disk space, and at least 1 GiB (a tenth of a disk below 10 GiB)");
     public static final Setting<Integer> ARCHIVE_SIZE_MIB =
             key("archiveSize", Parsers.MIB)
                     .flag("--archive-size")
                     .only(Command.START)
                     .notSecret()
                     .help(
-                            "The size limit in MiB of the archive in the data directory. The oldest restore points are dropped to stay below it. With --in-memory, the default is a share of the memory.")
+                            "The size limit in MiB of the archive in the data directory. The oldest restore points are dropped to stay below it. With --in-memory, the default is about a tenth of the heap.")
                     .orElse("10240");
 
     // ---- The buckets of exports and imports
@@ -315,7 +316,7 @@ public final class Setting<T> {
                     .flag("--bucket-store")
                     .shownAs(Setting::placeOf)
                     .help(
-                            "Where the buckets for exports and imports are: the URL of an S3 server, s3:// for Amazon S3, or a directory whose folders are the buckets. Without it, 'stator start' uses buckets/ in its data directory.")
+                            "Where the buckets for exports and imports are: the URL of an S3 server, s3:// for Amazon S3, or a directory whose folders are the buckets. That directory must not overlap with a data directory, the archive, its key file or the credentials file. Symbolic links below it are not followed. Without it, 'stator start' uses buckets/ in its data directory.")
                     .optional();
     public static final Setting<Map<String, List<String>>> BUCKETS =
             key(

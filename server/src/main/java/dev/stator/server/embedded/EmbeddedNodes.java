@@ -164,7 +164,7 @@ final class EmbeddedNodes implements AutoCloseable {
             NodeFiles files = zones.fill(member, genesis, lastRun, lastGroup);
             for (NodeRuntime other : nodes) {
                 if (!other.admit(member.node(), files.runs())) {
-                    throw new IOException(other.name() + " knows later runs of it");
+                    throw new IOException(other.name() + " has seen a later start of it");
                 }
             }
             NodeRuntime node = open(member, files);
@@ -298,7 +298,7 @@ final class EmbeddedNodes implements AutoCloseable {
             for (NodeRuntime other : nodes) {
                 // The other nodes record the run, as at any start, to detect an older copy later.
                 if (other.isRunning() && !other.admit(member.node(), files.runs())) {
-                    throw new IOException(other.name() + " knows later runs of it");
+                    throw new IOException(other.name() + " has seen a later start of it");
                 }
             }
             node = open(member, files);

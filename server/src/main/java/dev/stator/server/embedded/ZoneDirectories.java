@@ -218,7 +218,7 @@ final class ZoneDirectories {
         NodeFiles own = NodeFiles.open(directory);
         files.put(member.name(), own);
         writeGenesis(member.name(), own, genesis);
-        LOG.warn("{} was empty: it is filled from the other zones", directory);
+        LOG.warn("{} was empty: it is rebuilt from the other zones", directory);
         return own;
     }
 
@@ -255,7 +255,7 @@ final class ZoneDirectories {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "zone {} cannot read what it knows of the other zones' runs: {}",
+                    "zone {} cannot read its record of the other zones' starts: {}",
                     zone,
                     e.getMessage());
         }
@@ -367,7 +367,7 @@ final class ZoneDirectories {
         Genesis genesis = known.orElseGet(this::newGenesis);
         for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
             if (!genesis.lists(node.getKey(), node.getValue().nodeId())) {
-                lose(node.getKey(), "it is a new node's, not that of the member that was here");
+                lose(node.getKey(), "it belongs to a new node, not to the one that was here");
             }
         }
         return genesis;
@@ -452,7 +452,7 @@ final class ZoneDirectories {
 
     private void forget(String zone, String witness) throws StartException {
         String reason =
-                "zone %s knows runs of it that it has not: it was put back to an older copy, and has lost what it voted for"
+                "zone %s has seen a later start of it: it was restored from an older copy, and has lost its votes"
                         .formatted(witness);
         try {
             Objects.requireNonNull(files.get(zone)).markForgetful(reason);

@@ -142,10 +142,10 @@ final class DiskReplacement {
         List<String> silent = missing.stream().filter(name -> !emptied.contains(name)).toList();
         Path path = config.self().dataDir();
         if (told.isEmpty()) {
-            LOG.info("{} was empty: asking {} what it was", path, missing);
+            LOG.info("{} was empty: asking {} which replicas it had", path, missing);
         } else if (welcome.isEmpty() && !empty.isEmpty()) {
             LOG.error(
-                    "node {} cannot be filled: the data directories of {} are lost as well, and the control plane has no quorum."
+                    "node {} cannot be rebuilt: the data directories of {} are lost as well, and the control plane has no quorum."
                             + " Do not empty those of {}: they may hold the last copies."
                             + " Put one of the lost directories back as it was when its node last ran{}."
                             + " If they are lost for good, 'stator recover' reads the tables out of the remaining ones",
@@ -155,12 +155,12 @@ final class DiskReplacement {
                     silent.isEmpty() ? "" : ", or start " + silent);
         } else if (welcome.isEmpty()) {
             LOG.warn(
-                    "{} cannot be filled while the control plane does not answer: start the nodes that are down{}",
+                    "{} cannot be rebuilt while the control plane does not answer: start the nodes that are down{}",
                     path,
                     silent.isEmpty() ? "" : "; no answer has come from " + silent);
         } else {
             LOG.warn(
-                    "{} cannot be filled before {} have answered: start them, or drain those that are dead",
+                    "{} cannot be rebuilt before {} have answered: start them, or drain those that are dead",
                     path,
                     silent);
         }
@@ -311,7 +311,7 @@ final class DiskReplacement {
             if (each.level() < FeatureLevel.DISKS_REPLACED) {
                 throw new StartException(
                         new StartFailure.Other(
-                                "a replaced disk is filled from feature level %d on, and node '%s' is at %d: finish the upgrade first"
+                                "rebuilding a replaced disk needs feature level %d, and node '%s' is at %d: finish the upgrade first"
                                         .formatted(
                                                 FeatureLevel.DISKS_REPLACED,
                                                 each.name(),
@@ -327,6 +327,6 @@ final class DiskReplacement {
         directory.deleteIdentity();
         UUID node = new UUID(first.node().high(), first.node().low());
         Replacement.prepare(directory.disk(), node, lastRun, lastGroup);
-        LOG.warn("{} was empty: it is filled from the other nodes", config.self().dataDir());
+        LOG.warn("{} was empty: it is rebuilt from the other nodes", config.self().dataDir());
     }
 }

@@ -148,7 +148,7 @@ final class StartCheck implements Standing.Check {
                 directory.runs().flatMap(runs -> rules.witnessOfLaterRun(answers, runs));
         if (witness.isPresent()) {
             String reason =
-                    "node '%s' knows runs of this node that are not in its directory"
+                    "node '%s' has seen a start of this node that its directory does not record"
                             .formatted(witness.get());
             try {
                 DataDirectory.markForgetful(directory.disk(), reason);

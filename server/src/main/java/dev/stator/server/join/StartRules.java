@@ -175,7 +175,7 @@ record StartRules(
             return Optional.empty();
         }
         return Optional.of(
-                "node '%s' is in zone %s, but the cluster has the zones %s: correct the zone. If %s is a further zone, which fails apart from these, add --new-zone"
+                "node '%s' is in zone %s, but the cluster has the zones %s: correct the zone. If %s is a new zone that fails independently of these, add --new-zone"
                         .formatted(
                                 config.name(),
                                 self().zone(),

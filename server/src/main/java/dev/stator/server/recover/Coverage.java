@@ -47,7 +47,7 @@ final class Coverage {
             return "%s %% of the keys (%s, in partition %s)"
                     .formatted(
                             percent,
-                            Finding.count(ranges, "range"),
+                            Shown.counted(ranges, "range"),
                             Shown.names(groups.stream().map(String::valueOf).toList()));
         }
     }
@@ -102,7 +102,7 @@ final class Coverage {
             all.add(
                     new Finding(
                             Kind.MISSING,
-                            "%s cannot be decoded".formatted(Finding.count(undecodable, "item"))));
+                            "%s cannot be decoded".formatted(Shown.counted(undecodable, "item"))));
         }
         if (stale.ranges > 0) {
             all.add(new Finding(Kind.STALE, "the logs may lack changes of %s".formatted(stale)));

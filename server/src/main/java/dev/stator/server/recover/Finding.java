@@ -19,11 +19,6 @@ public record Finding(Kind kind, String text) {
         NOTE
     }
 
-    /** Returns a number with its noun, such as "1 item" or "1,200 items". */
-    static String count(long number, String noun) {
-        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
-    }
-
     /** Returns whether the result is known to lack something, or may hold half a transaction. */
     boolean isLoss() {
         return kind == Kind.MISSING || kind == Kind.STALE || kind == Kind.TORN;

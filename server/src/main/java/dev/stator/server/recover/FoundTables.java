@@ -46,7 +46,9 @@ final class FoundTables implements TableSource {
                 ledger = pieces;
             } else if (table.status() == TableStatus.DELETING || table.isClosed()) {
                 String why =
-                        table.isClosed() ? "a job was still filling it" : "it was being deleted";
+                        table.isClosed()
+                                ? "a restore or an import was still loading it"
+                                : "it was being deleted";
                 findings.add(
                         new Finding(
                                 Kind.NOTE,

@@ -1,5 +1,6 @@
 package dev.stator.server.recover;
 
+import dev.stator.interchange.Shown;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class Report {
 
     void add(StoppedNodes nodes, FoundTables found) {
         nodes.all().forEach(node -> add(node.describe(), node.findings()));
-        add("the list of tables: " + Finding.count(found.all().size(), "table"), found.findings());
+        add("the list of tables: " + Shown.counted(found.all().size(), "table"), found.findings());
     }
 
     void beginArchive() {
@@ -48,7 +49,7 @@ public final class Report {
         tables++;
         items += section.items();
         newestMicros = Math.max(newestMicros, section.newestMicros());
-        add(section.table() + ": " + Finding.count(section.items(), "item"), section.findings());
+        add(section.table() + ": " + Shown.counted(section.items(), "item"), section.findings());
     }
 
     private void add(String heading, List<Finding> findings) {
@@ -75,8 +76,8 @@ public final class Report {
                 "%s %s with %s: %s"
                         .formatted(
                                 verb,
-                                Finding.count(tables, "table"),
-                                Finding.count(items, "item"),
+                                Shown.counted(tables, "table"),
+                                Shown.counted(items, "item"),
                                 verdict));
     }
 
@@ -86,10 +87,10 @@ public final class Report {
         print("  Items may be outdated or missing, and deleted ones may be back.");
         if (newestMicros > 0) {
             print(
-                    "  The newest item is of %s. Compare that with the time of the failure."
+                    "  The newest item was written at %s. Compare that with the time of the failure."
                             .formatted(Instant.ofEpochMilli(newestMicros / 1_000)));
         }
-        print("  If another node's directory is left, even a damaged one, give it too.");
+        print("  If another node's directory is left, even a damaged one, add it to the command.");
     }
 
     private void print(String line) {

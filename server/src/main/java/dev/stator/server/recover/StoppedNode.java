@@ -2,6 +2,7 @@ package dev.stator.server.recover;
 
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.interchange.Shown;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -160,7 +161,7 @@ final class StoppedNode implements AutoCloseable {
                     SharedWal.check(files, node, new Unvisited());
                     if (found.undecodable() > 0) {
                         throw new IOException(
-                                Finding.count(found.undecodable(), "record")
+                                Shown.counted(found.undecodable(), "record")
                                         + " cannot be decoded");
                     }
                     isLogSound = true;
@@ -219,7 +220,7 @@ final class StoppedNode implements AutoCloseable {
             damaged("store: " + e.getMessage());
         }
         if (lost > 0) {
-            damaged("store: " + Finding.count(lost, "range") + " of keys cannot be read");
+            damaged("store: " + Shown.counted(lost, "range") + " of keys cannot be read");
         }
     }
 
@@ -230,7 +231,7 @@ final class StoppedNode implements AutoCloseable {
                 && runs.isPresent()
                 && other.peerRuns.filter(it -> it.isOlderCopy(id.get(), runs.get())).isPresent()) {
             isOlderCopy = true;
-            damaged("an older copy: " + other.path + " knows later runs of this node");
+            damaged("an older copy: " + other.path + " has seen a later start of this node");
         }
     }
 
@@ -288,7 +289,7 @@ final class StoppedNode implements AutoCloseable {
         genesis.flatMap(it -> nodeId().flatMap(it::nameOf))
                 .ifPresent(name -> facts.add("node " + name));
         identity.ifPresent(it -> facts.add("feature level " + it.level()));
-        facts.add(Finding.count(logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
+        facts.add(Shown.counted(logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
         return path + ": " + String.join(", ", facts);
     }
 

@@ -100,7 +100,8 @@ public final class StoppedNodes implements AutoCloseable {
                     && other.clusterId().isPresent()
                     && !node.clusterId().equals(other.clusterId())) {
                 throw new ConfigException(
-                        "%s and %s are of different clusters".formatted(other.path(), node.path()));
+                        "%s and %s belong to different clusters"
+                                .formatted(other.path(), node.path()));
             }
             node.compareRunsWith(other);
             other.compareRunsWith(node);
@@ -140,7 +141,7 @@ public final class StoppedNodes implements AutoCloseable {
         for (Path directory : given) {
             if (existing.toRealPath().startsWith(directory.toRealPath())) {
                 throw new ConfigException(
-                        "%s would be written in the data directory %s; give %s elsewhere"
+                        "%s would be written in the data directory %s; choose another place for %s"
                                 .formatted(folder, directory, flag));
             }
         }

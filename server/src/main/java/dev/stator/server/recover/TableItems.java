@@ -2,6 +2,7 @@ package dev.stator.server.recover;
 
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreValue;
+import dev.stator.interchange.Shown;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.storage.store.ReadOnlyStore;
@@ -107,7 +108,7 @@ final class TableItems {
                             "the items may be stale, because other nodes may have later writes of %d of %s%s"
                                     .formatted(
                                             unconfirmed,
-                                            Finding.count(pieces.size(), "partition"),
+                                            Shown.counted(pieces.size(), "partition"),
                                             count == 0
                                                     ? ""
                                                     : "; the newest item here was written at "

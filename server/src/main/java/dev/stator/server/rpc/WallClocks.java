@@ -141,7 +141,7 @@ public final class WallClocks {
         judgeDispute(-middle[1]);
         if (wasRight && !isRight()) {
             LOG.error(
-                    "the wall clock of this node is {} ms off those of the others: it leads nothing until that is right (NTP?)",
+                    "the wall clock of this node is {} ms off those of the others: it leads no partitions until the clock is corrected; check NTP",
                     offMillis);
         } else if (!wasRight && isRight()) {
             LOG.info("the wall clock of this node is right again");

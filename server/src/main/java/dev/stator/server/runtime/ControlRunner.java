@@ -184,8 +184,7 @@ public final class ControlRunner implements EventLoop.Owner {
 
     private static void keyNamed(TableDescriptor table) {
         LOG.warn(
-                "table {} of account {} is to be encrypted with a key of its own. That is kept and"
-                        + " shown, but Stator encrypts nothing: see that the disks are encrypted",
+                "table {} of account {} asks for encryption with a KMS key. The setting is stored, but Stator encrypts nothing: use encrypted disks",
                 table.name(),
                 table.accountId());
     }

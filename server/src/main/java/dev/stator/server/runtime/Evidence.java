@@ -63,7 +63,7 @@ public final class Evidence {
         }
         if (bytes > bytesMax || names.size() >= FILES_MAX) {
             throw new IOException(
-                    "the directory %s may hold %d MiB in %d files: move its files away"
+                    "the directory %s may hold %d MiB in %d files: move its files elsewhere"
                             .formatted(DIRECTORY, bytesMax >> 20, FILES_MAX));
         }
     }

@@ -99,7 +99,11 @@ public final class NodeWitness implements AutoCloseable {
         try {
             return witness.read(read, collector);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("{}: the scrub of {} cannot read the archive", name, read.group(), e);
+            LOG.error(
+                    "{}: the scrub of partition {} cannot read the archive",
+                    name,
+                    read.group().value(),
+                    e);
             return Outcome.AWAY;
         }
     }

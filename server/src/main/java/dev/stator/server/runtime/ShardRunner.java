@@ -665,48 +665,51 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     public void repairsIndex(GroupId source, TableId index, boolean repairs) {
         if (repairs) {
             LOG.warn(
-                    "{} repairs the index {} from its items: change records are lost",
-                    source,
+                    "partition {} repairs the index {} from its items: changes were lost",
+                    source.value(),
                     index);
         } else {
-            LOG.info("{} has repaired the index {}", source, index);
+            LOG.info("partition {} has repaired the index {}", source.value(), index);
         }
     }
 
     @Override
     public void evaluationFailed(GroupId group, Throwable cause) {
-        LOG.error("a request to {} could not be evaluated: {}", group, cause, cause);
+        LOG.error("a request to partition {} failed: {}", group.value(), cause, cause);
     }
 
     @Override
     public void applyFailed(GroupId group, RuntimeException cause) {
-        LOG.error("an entry of {} could not be applied", group, cause);
+        LOG.error("an entry of partition {} could not be applied", group.value(), cause);
     }
 
     @Override
     public void damageFound(GroupId group, String detail) {
         LOG.error(
-                "the replica of {} refuses damaged keys until another member supplies them: {}",
-                group,
+                "the replica of partition {} refuses damaged keys until they are repaired: {}",
+                group.value(),
                 detail);
     }
 
     @Override
     public void damageRepaired(GroupId group) {
-        LOG.info("the replica of {} has no known damage any more", group);
+        LOG.info("the replica of partition {} is repaired", group.value());
     }
 
     @Override
     public void undecodable(GroupId group, byte[] key, String detail) {
         LOG.error(
-                "the value of {} under the store key {} cannot be decoded: {}",
-                group,
+                "a value of partition {} under the store key {} cannot be decoded: {}",
+                group.value(),
                 HexFormat.of().formatHex(key),
                 detail);
     }
 
     @Override
     public void replicaStopped(GroupId group, String reason) {
-        LOG.error("the replica of {} has stopped after an error: {}", group, reason);
+        LOG.error(
+                "the replica of partition {} has stopped after an error: {}",
+                group.value(),
+                reason);
     }
 }

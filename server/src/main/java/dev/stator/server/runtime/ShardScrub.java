@@ -157,15 +157,15 @@ final class ShardScrub implements ScrubPort {
             }
             String file = scrub.evidence().keep(group, lsn, rows);
             LOG.warn(
-                    "the replica of {} is about to be healed; its {} differing rows are kept in {}",
-                    group,
+                    "the replica of partition {} is about to be repaired; its differing rows ({}) are saved in {}",
+                    group.value(),
                     rows.size(),
                     file);
             return true;
         } catch (IOException e) {
             LOG.error(
-                    "the replica of {} is not healed, because its rows cannot be kept as evidence: {}",
-                    group,
+                    "the replica of partition {} is not repaired, because its differing rows cannot be saved: {}",
+                    group.value(),
                     e.getMessage());
             return false;
         }
@@ -179,8 +179,8 @@ final class ShardScrub implements ScrubPort {
     @Override
     public void found(GroupId group, ScrubFinding finding) {
         LOG.error(
-                "the scrub of {} has a finding of kind {}{}, at or after the store key [{}]",
-                group,
+                "the scrub of partition {} has a finding of kind {}{}, at or after the store key [{}]",
+                group.value(),
                 finding.kind(),
                 finding.node().map(id -> " on node " + scrub.names().apply(id)).orElse(""),
                 HexFormat.of().formatHex(finding.key().unsafeArray()));

@@ -82,7 +82,7 @@ record TableDefinition(
         }
         if (removeWithIndexes(table, "WarmThroughput")) {
             report.accept(
-                    origin + ": WarmThroughput is left out: the service derives it from past load");
+                    origin + ": WarmThroughput is left out: DynamoDB derives it from past load");
         }
         return ofRequest(origin, table, report);
     }

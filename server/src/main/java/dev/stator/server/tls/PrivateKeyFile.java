@@ -49,7 +49,7 @@ final class PrivateKeyFile {
         }
         boolean encrypted = found.group(1) != null;
         if (encrypted && password.isEmpty()) {
-            throw new ConfigException(file + ": is encrypted; give keyPassword, too");
+            throw new ConfigException(file + ": is encrypted; set keyPassword");
         }
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(found.group(2));

@@ -170,7 +170,7 @@ class TlsTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(key + ": cannot be decrypted with the keyPassword");
         assertThatThrownBy(() -> new TlsIdentity(withPassword(key, Optional.empty())))
-                .hasMessage(key + ": is encrypted; give keyPassword, too");
+                .hasMessage(key + ": is encrypted; set keyPassword");
         TlsFiles old = withPassword(resource("triple-des.key"), Optional.of("secret"));
         assertThatThrownBy(() -> new TlsIdentity(old)).hasMessageContaining("convert it by");
     }

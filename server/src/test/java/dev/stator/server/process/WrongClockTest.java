@@ -112,7 +112,8 @@ class WrongClockTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .containsPattern("wall clock of this node is \\d+ ms off .*: it leads nothing");
+                .containsPattern(
+                        "wall clock of this node is \\d+ ms off .*: it leads no partitions");
         String put = "{'TableName':'things','Item':{'k':{'S':'served'}}}";
         await("its router goes on")
                 .atMost(PATIENCE)

@@ -26,7 +26,7 @@ class EvidenceTest {
             String file = evidence.keep(new GroupId(4), 5, rows);
 
             assertThatThrownBy(() -> evidence.keep(new GroupId(4), 6, rows))
-                    .hasMessageContaining("move its files away");
+                    .hasMessageContaining("move its files elsewhere");
             assertThat(Files.readAllLines(directory.resolve(file)))
                     .containsExactly("{\"Key\":\"0001\",\"Value\":\"Ag==\"}", "{\"Key\":\"03\"}");
 

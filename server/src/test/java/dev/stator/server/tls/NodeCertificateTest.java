@@ -51,7 +51,7 @@ class NodeCertificateTest {
                 "cluster/one.key         | authority.crt | authority.crt: holds no PEM certificate",
                 "cluster/two.key         | one.key       | one.key: is not the key of the certificate in",
                 "cluster/two.crt         | one.crt       | one.key: is not the key of the certificate in",
-                "../http/encrypted.key   | one.key       | one.key: is encrypted; give keyPassword, too",
+                "../http/encrypted.key   | one.key       | one.key: is encrypted; set keyPassword",
             })
     void aWrongFileIsNamedWithTheCause(String resource, String file, String why) throws Exception {
         copy(resource, file);

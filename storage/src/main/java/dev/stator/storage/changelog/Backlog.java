@@ -30,7 +30,7 @@ public final class Backlog implements AutoCloseable {
      */
     static final long UNFLUSHED_BYTES_MAX = 2 * Limits.DEFAULT.allLogsBytes();
 
-    private static final String GIVEN_UP = "the backlog of members is given up: ";
+    private static final String GIVEN_UP = "the backlog for lagging replicas is deleted: ";
 
     private final ChangeLog files;
     private final ChangeLog streams;
@@ -108,7 +108,11 @@ public final class Backlog implements AutoCloseable {
         try {
             files.read(group, afterLsn, toLsn, visitor);
         } catch (IOException e) {
-            onLoss.accept("the backlog of " + group + " cannot be read: " + e.getMessage());
+            onLoss.accept(
+                    "the backlog of partition "
+                            + group.value()
+                            + " cannot be read: "
+                            + e.getMessage());
         }
     }
 
@@ -162,7 +166,7 @@ public final class Backlog implements AutoCloseable {
         try {
             files.close();
         } catch (IOException e) {
-            onLoss.accept("the end of the backlog of members is lost: " + e.getMessage());
+            onLoss.accept("the end of the backlog for lagging replicas is lost: " + e.getMessage());
         }
     }
 }

@@ -315,12 +315,8 @@ public final class ChangeLog implements AutoCloseable {
     void damaged(ChangeFile.Name file, Block block) {
         if (damage.add(file + "@" + block.offset())) {
             onLoss.accept(
-                    "%s is damaged: changes of %s after %d and up to %d are missing"
-                            .formatted(
-                                    file,
-                                    new GroupId(block.group()),
-                                    block.afterLsn(),
-                                    block.lastLsn()));
+                    "%s is damaged: changes of partition %d after %d and up to %d are missing"
+                            .formatted(file, block.group(), block.afterLsn(), block.lastLsn()));
         }
     }
 

@@ -144,7 +144,7 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
     void logSalvaged(RocksPartitionStore salvaged, Path aside) {
         LOG.warn(
                 "the store {} is salvaged, and lacks {} ranges of keys. Its old files are kept as {}"
-                        + " until other members have supplied these",
+                        + " until other replicas have supplied these",
                 directories.store(),
                 salvaged.holes().keys().ranges().size(),
                 aside);

@@ -39,7 +39,9 @@ final class AcceptLossQuestion extends Question {
                 terminal,
                 "accept-loss",
                 "Lists lost backups and restore points, or gives them up.",
-                "Without arguments it only lists the losses. A loss that you give up cannot be restored afterwards, and no longer raises an alarm.");
+                "Without arguments it only lists the losses. A loss that you give up cannot be restored afterwards, and no longer raises an alarm.",
+                "A backup that you give up shows as DELETED for seven days. If the cluster no longer has an archive, giving up a recovery window disables the table's point-in-time recovery. The command needs feature level 10.",
+                "A loss also ends when the backup is deleted or expires, or when the lost times leave the recovery period.");
         exitCodes(
                 "Nothing is lost, or the losses that you named are given up.",
                 "Losses remain, or the command failed.");

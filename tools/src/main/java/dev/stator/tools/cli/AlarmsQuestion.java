@@ -14,7 +14,7 @@ final class AlarmsQuestion extends Question {
                 terminal,
                 "alarms",
                 "Lists the alarms of all nodes.",
-                "It works without a quorum. It also lists the alarms that have ended since each node started. docs/reference/alarms.md says what to do about each.");
+                "It works without a quorum. It also lists the alarms that have ended since each node started. docs/reference/alarms.md says what to do about each. A node lists 20 alarms of one kind, and sums up the rest.");
         exitCodes(
                 "Every node answers, and no alarm fires.",
                 "An alarm fires, or a node does not answer.");

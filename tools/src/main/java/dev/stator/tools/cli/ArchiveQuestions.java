@@ -40,14 +40,15 @@ final class ArchiveQuestions {
                         "--cancel",
                         Long.class,
                         "JOB",
-                        "Cancel this job. A table that it was loading is deleted.");
+                        "Cancel this job. A table that it was loading is deleted. An export leaves its data files behind. The FailureCode of an export or import is Cancelled.");
 
         Jobs(Terminal terminal) {
             super(
                     terminal,
                     "jobs",
                     "Lists restores, exports and imports, or cancels one.",
-                    "Each job is shown with its progress, the reason why it waits, or its result.");
+                    "Each job is shown with its progress, the reason why it waits, or its result. Its state is running, waiting, done, failed or cancelled. The last 50 jobs that have ended stay listed.",
+                    "Below feature level 10, the limit of jobs for one account applies to all accounts together.");
             spec().addOption(cancel);
         }
 
@@ -97,7 +98,7 @@ final class ArchiveQuestions {
                     terminal,
                     "restore",
                     "Restores a table to a point in time, as a new table.",
-                    "It works for any table in the archive, including deleted tables and those without point-in-time recovery.");
+                    "It works for any table in the archive, including deleted tables and those without point-in-time recovery. It takes the table that had the name at that time, with the indexes and settings that it had then.");
             exitCodes(
                     "The restore has started. With --wait: the table is restored.",
                     "The restore was refused, or has failed.");

@@ -79,8 +79,30 @@ final class AvailabilityQuestion extends Question {
                 terminal,
                 "availability",
                 "Shows how many requests succeeded, and when nodes did not answer.",
-                "It works without a quorum. The objective is 99.99 percent. A request has failed if it got status 500 or 503, or if its client hung up before the response. Throttled requests and other errors with status 400 count as successes. Each retry of an SDK counts as a request.",
-                "Time in which no router was ready also counts against the objective. The counts of a node that is down are missing until it returns.");
+                "It works without a quorum. The objective is 99.99 percent. A request has failed if it got status 500 or 503, or if its client hung up before the response. Throttled requests and other errors with status 400 count as successes. Each retry of an SDK counts as a request. Requests with a wrong signature or a malformed body are not counted, nor are those of 'stator admin' and the canaries.",
+                "Time in which no router was ready also counts against the objective. The counts of a node that is down are missing until it returns.",
+                "A node reads its history for 1.2 s, newest first, and reports 1,000 outages at most. If the report says 'incomplete before', ask for the earlier time with --until. You may delete the folder 'availability' in the data directory of a stopped node.");
+        spec().usageMessage()
+                .footer(
+                        "In JSON, times are seconds since 1970, and the members are:",
+                        "  Reads, Writes       Requests, Failed and Throttled; with requests also Availability,",
+                        "                      P50Millis and P99Millis",
+                        "  MeasuredSeconds     the time for which there is a record",
+                        "  SilentSeconds       the time that counts against the objective",
+                        "  LeaderlessSeconds   the part of that time which is due to partitions without a leader",
+                        "  Silences            From and To of each period in which no router was ready",
+                        "  Points              for each step Time, Reads, Writes, SilentSeconds, and PartlySilentSeconds,",
+                        "                      in which at least one router was not ready",
+                        "  Subjects            Account, Name, Reads and Writes of each table, canary or application",
+                        "  Nodes               Name, Router, Damaged, Reads, Writes, SilentSeconds, Silences, and Answer,",
+                        "                      which is ANSWERED, NO_ANSWER or OLDER (an earlier version)",
+                        "  IncompleteBefore    present if a limit has shortened the report",
+                        "Each entry in a node's Silences has a Cause:",
+                        "  STOPPED     it was shut down cleanly",
+                        "  DIED        it was killed, or its machine failed",
+                        "  FROZEN      it did not run for 1.5 s or more, or its clock was set ahead",
+                        "  UNHEARD     it is unreachable now",
+                        "  NOT_READY   it ran without a quorum; recorded from feature level 10 on");
         spec().addPositional(name)
                 .addOption(since)
                 .addOption(until)

@@ -90,7 +90,11 @@ final class BenchCommand implements Callable<Integer> {
     private final OptionSpec rounds =
             number("--rounds", "Measurements of each endpoint and workload.", "1");
     private final OptionSpec table =
-            option("--table", "PREFIX", "The prefix of the table names.", "stator-bench");
+            option(
+                    "--table",
+                    "PREFIX",
+                    "The prefix of the table names, as in PREFIX-items.",
+                    "stator-bench");
     private final OptionSpec keep =
             OptionSpec.builder("--keep")
                     .type(boolean.class)

@@ -48,7 +48,7 @@ final class CanaryCommand implements Callable<Integer> {
                     "--table",
                     String.class,
                     "NAME",
-                    "Use this table, create it if it is missing, and keep it. Default: a new table, which is deleted at the end.");
+                    "Use this table, create it if it is missing, and keep it. Several canaries can share it. With an existing table, a canary can start even while the control plane is down. Default: a new table, which is deleted at the end.");
     private final OptionSpec json = Flags.flag("--json", "Print each report as one line of JSON.");
 
     CanaryCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -64,9 +64,18 @@ final class CanaryCommand implements Callable<Integer> {
         spec.addOption(rounds).addOption(interval).addOption(table).addOption(json);
         spec.usageMessage()
                 .description(
-                        "Run it where your applications run. Each round opens a new connection, and calls the operations for items, batches, transactions, PartiQL, an index and a stream. A call fails on an error, a wrong result, or no response within 5 s, and is not retried.",
+                        "Run it where your applications run. Each round opens a new connection, and runs the checks below with new random values. A call fails on an error, a wrong result, or no response within 5 s, and is not retried. The remaining calls of its check are not sent, and count as failed.",
                         ServerOptions.PROXIES)
                 .footer(
+                        "The checks of a round:",
+                        "  item          PutItem, UpdateItem, GetItem, Query and DeleteItem each show the last write",
+                        "  condition     an UpdateItem with a false condition is refused, and changes nothing",
+                        "  batch         BatchGetItem and Scan return both items of a BatchWriteItem",
+                        "  transaction   TransactGetItems shows the writes of TransactWriteItems and ExecuteTransaction",
+                        "  statement     BatchExecuteStatement and ExecuteStatement find the item",
+                        "  index         a global index and an eventually consistent read have the item within 5 s",
+                        "  stream        GetRecords returns the change within 5 s",
+                        "  table         ListTables has the table",
                         "Examples:",
                         "  stator canary --endpoint http://10.0.0.1:8000,http://10.0.0.2:8000,http://10.0.0.3:8000",
                         "  stator canary --rounds 0 --table canary --json")

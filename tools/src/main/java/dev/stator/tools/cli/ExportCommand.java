@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.interchange.Shown;
 import dev.stator.tools.transfer.Export;
 import dev.stator.tools.transfer.ExportPlan;
 import dev.stator.tools.transfer.ExportPlan.Form;
@@ -81,6 +82,7 @@ final class ExportCommand implements Callable<Integer> {
                 .description(
                         "The export is a parallel Scan, not a snapshot: it may or may not include what is written meanwhile. 'stator import' reads every format back with the same values and types. CSV is limited to 16,000 attribute names.",
                         "After an interruption, run the same command again within 12 hours to continue. Until the export ends, its items are in a .part file beside the output.",
+                        "A throttled export waits a second longer for each read unit that it has used, and an hour at most.",
                         ServerOptions.RETRIES,
                         ServerOptions.PROXIES)
                 .footer(
@@ -102,8 +104,8 @@ final class ExportCommand implements Callable<Integer> {
         (plan.output() == null && plan.form() != Form.SERVICE ? err : out)
                 .printf(
                         Locale.ROOT,
-                        "%,d items in %s; %,.1f read units%n",
-                        result.items(),
+                        "%s in %s; %,.1f read units%n",
+                        Shown.counted(result.items(), "item"),
                         result.where(),
                         result.readUnits());
         return ToolsCommand.OK;

@@ -20,7 +20,7 @@ final class HotQuestion extends Question {
                     "--seconds",
                     Integer.class,
                     "N",
-                    "How many seconds to look back, from 10 to 60. Default: 60.");
+                    "How many seconds to look back, from 10 to 60. The counts may cover up to 10 more. Default: 60.");
     private final OptionSpec limit =
             option(
                     "--limit",
@@ -39,8 +39,9 @@ final class HotQuestion extends Question {
                 terminal,
                 "hot",
                 "Shows the busiest and most throttled tables and keys of the last minute.",
-                "It works without a quorum. The column 'limit' names the limit that throttled: ProvisionedThroughput, KeyRangeThroughput, MaxOnDemandThroughput or AccountLimit.",
-                "Keys are counted only for tables and indexes with Contributor Insights enabled, 100 of them at a time. A key's traffic is its read units plus three times its write units. Counts are estimates, but a key with more than 5 percent of a table's traffic is always listed.");
+                "It works without a quorum. The column 'limit' names the limit that throttled: ProvisionedThroughput, KeyRangeThroughput, MaxOnDemandThroughput or AccountLimit. In the mode report, a request beyond a limit counts both as throttled and as consumed.",
+                "Keys are counted only for tables and indexes with Contributor Insights enabled, 100 of them at a time. A key's traffic is its read units plus three times its write units. Counts are estimates, but a key with more than 5 percent of a table's traffic is always listed.",
+                "Keys are cut after 100 characters, and binary ones are shown in Base64. They stay in memory for about a minute, and appear in no metric or log. A restored table does not inherit Contributor Insights, except with restore-cluster.");
         List.of(account, table, seconds, limit, keys).forEach(spec()::addOption);
     }
 

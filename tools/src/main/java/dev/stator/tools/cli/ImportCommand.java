@@ -4,6 +4,7 @@ import static dev.stator.tools.cli.Flags.flag;
 import static dev.stator.tools.cli.Flags.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Shown;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions.Rules;
 import dev.stator.interchange.files.Format;
@@ -61,7 +62,7 @@ final class ImportCommand implements Callable<Integer> {
     private final OptionSpec create =
             flag(
                     "--create",
-                    "Create the table with its indexes and settings, from a table's folder that 'stator recover' wrote. The table must not exist.");
+                    "Create the table with its indexes and settings, from a table's folder that 'stator recover' wrote. The table must not exist. Its capacity, global indexes and other settings are set after the load.");
     private final OptionSpec types =
             texts(
                             "--types",
@@ -115,7 +116,7 @@ final class ImportCommand implements Callable<Integer> {
     private final OptionSpec state =
             path(
                     "--state",
-                    "Save the progress in this file. Default: a file in the current directory, named after the table.");
+                    "Save the progress in this file, once a second. Default: a file in the current directory, named after the table.");
     private final OptionSpec restart =
             flag("--restart", "Start over, and ignore the progress of an interrupted import.");
     private final OptionSpec connections =
@@ -195,7 +196,7 @@ final class ImportCommand implements Callable<Integer> {
 
     private static String summary(Import.Result result, ImportPlan plan) {
         StringBuilder line = new StringBuilder();
-        line.append(count(result.records())).append(" rows: ");
+        line.append(Shown.counted(result.records(), "row")).append(": ");
         line.append(count(result.stored())).append(" in ").append(plan.table()).append(", ");
         if (result.replaced() > 0) {
             line.append(result.knowsAllKeys() ? "" : "at least ").append(count(result.replaced()));
@@ -205,7 +206,7 @@ final class ImportCommand implements Callable<Integer> {
             line.append(count(result.deletes())).append(" deleted, ");
         }
         line.append(count(result.bad())).append(" bad; ");
-        line.append(count(result.writeUnits())).append(" write units");
+        line.append(Shown.counted(result.writeUnits(), "write unit"));
         if (result.replaced() > 0) {
             line.append(
                     "; to keep replaced rows, create a table with a --key and --sort-key that distinguish them");

@@ -29,7 +29,7 @@ final class NodeQuestions {
                     terminal,
                     "nodes",
                     "Lists the nodes, with their replicas, free disk space and load.",
-                    "The state 'away' means that the node is down or unreachable. Without a quorum, the command shows which nodes the endpoint's node can reach, and exits with 1.");
+                    "The state 'down' means that the node has stopped or is unreachable. In JSON it is AWAY. Without a quorum, the command shows which nodes the endpoint's node can reach, and exits with 1.");
         }
 
         @Override
@@ -64,7 +64,7 @@ final class NodeQuestions {
                     "Checks the replicas of every partition, and the archive.",
                     "Run it before you stop a node. A cluster is healthy if every partition has a leader and three complete replicas, and the archive works and has lost nothing. Problems are listed with the worst first; docs/reference/alarms.md says what to do about each.",
                     "Each check asks every node, and waits 2 s for it. It reads no items, so it reports damage only after a node has detected it. A table that is being created is unhealthy until its replicas exist.",
-                    "In JSON, Status is HEALTHY, UNHEALTHY or UNKNOWN, and each entry of Problems has a Kind. A problem names at most ten tables and ten partitions.");
+                    "In JSON, Status is HEALTHY, UNHEALTHY or UNKNOWN, and each entry of Problems has a Kind. A problem names at most ten tables and ten partitions. OldestVerificationSeconds and ScrubFindings describe the scrub, and HasArchive and ArchiveLagSeconds the archive.");
             exitCodes(
                     "The cluster is healthy.",
                     "The cluster is not healthy, or could not be checked.");
@@ -130,8 +130,8 @@ final class NodeQuestions {
                         .description("The name of the node.")
                         .build();
 
-        NodeQuestion(Terminal terminal, String name, String header) {
-            super(terminal, name, header);
+        NodeQuestion(Terminal terminal, String name, String header, String... description) {
+            super(terminal, name, header, description);
             spec().addPositional(node);
         }
 
@@ -145,7 +145,11 @@ final class NodeQuestions {
 
     static final class Remove extends NodeQuestion {
         Remove(Terminal terminal) {
-            super(terminal, "remove", "Removes a drained node from the cluster.");
+            super(
+                    terminal,
+                    "remove",
+                    "Removes a drained node from the cluster.",
+                    "It is refused while the node has unexpired stream records, or changes that it cannot upload to the archive. It is also refused for the last node with the role router or memds. A node with only those roles needs no drain.");
         }
 
         @Override
@@ -159,7 +163,8 @@ final class NodeQuestions {
             super(
                     terminal,
                     "replace",
-                    "Rebuilds the replicas of a dead node on other nodes, without waiting.");
+                    "Rebuilds the replicas of a dead node on other nodes, without waiting.",
+                    "It is refused if the node answers, or if no other storage node of its zone does.");
         }
 
         @Override
@@ -169,6 +174,9 @@ final class NodeQuestions {
     }
 
     static final class Drain extends NodeQuestion {
+        private static final String REFUSALS =
+                "It is refused unless storage nodes remain in three zones. The replicas of a running node also need another running node to move to. If that one fails later, the drain waits, and 'stator admin events' says so.";
+
         private final boolean drains;
 
         Drain(Terminal terminal, String name, boolean drains) {
@@ -177,7 +185,8 @@ final class NodeQuestions {
                     name,
                     drains
                             ? "Moves all replicas off a node, so that it can be removed."
-                            : "Lets a drained node hold replicas again.");
+                            : "Lets a drained node hold replicas again.",
+                    drains ? new String[] {REFUSALS} : new String[0]);
             this.drains = drains;
         }
 

@@ -30,7 +30,7 @@ final class PartitionQuestions {
                     terminal,
                     "groups",
                     "Lists the leader and the replicas of each partition.",
-                    "It lists 1,000 partitions at a time. A negative number after a node is the number of log entries that its replica lacks. A replica with a problem is marked away (its node is down), missing, incomplete, behind, damaged, stopped or unknown. In JSON that is State, which is otherwise OK.");
+                    "It lists 1,000 partitions at a time. A negative number after a node is the number of log entries that its replica lacks. A replica with a problem is marked down, missing, incomplete, behind, damaged, stopped or unknown. In JSON that is State, which is AWAY for down, and OK without a problem.");
             spec().addOption(after);
         }
 

@@ -88,7 +88,8 @@ final class RestoreClusterCommand implements Callable<Integer> {
                 .header("Restores all tables and backups of a lost cluster from its archive.")
                 .description(
                         "Run it against a new cluster. It first prints a plan of what it will restore and what is lost. All tables are restored to the same point in time. After an interruption, run the same command again.",
-                        "The nodes read the archive with their own endpoint, credentials and key file, and change nothing in it.")
+                        "The nodes read the archive with their own endpoint, credentials and key file, and change nothing in it.",
+                        "A table is 'left out' if it was created after that time, or was being loaded or deleted then. That does not stop the command. A table that has 'failed' is deleted, and the next run tries it again. Nodes, access keys, settings made with 'stator admin', and the lists of jobs, exports and imports are not restored.")
                 .exitCodeList(
                         ExitCodes.of(
                                 "Everything in the plan is restored. With --dry-run: the plan can be carried out.",

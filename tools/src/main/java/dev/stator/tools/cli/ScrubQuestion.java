@@ -25,14 +25,18 @@ final class ScrubQuestion extends Question {
                             "Only this table and its indexes. Without it, --now also checks the files of the nodes.")
                     .build();
     private final OptionSpec now =
-            Flags.flag("--now", "Compare the replicas now, and wait for the result.");
+            Flags.flag(
+                    "--now",
+                    "Compare the replicas now, and wait for the result. It gives up after a minute without progress. In JSON, Status is EQUAL, FINDINGS or NOT_VERIFIED.");
 
     ScrubQuestion(Terminal terminal) {
         super(
                 terminal,
                 "scrub",
                 "Shows when each partition's replicas were compared, and what differed.",
-                "The scrub compares the replicas with each other and with the archive, in the background. With --now, the last line begins with 'equal', 'findings' or 'not verified'. After a repair, run it again to see 'equal'.");
+                "The scrub compares the replicas with each other and with the archive, in the background. With --now, the last line begins with 'equal', 'findings' or 'not verified'. After a repair, run it again to see 'equal'.",
+                "'verified' is the start of the last pass that compared all copies. A replica is 'not verified' if it was down, lagging, damaged or being rebuilt. The archive is 'not verified' if it was unreachable, behind or damaged, or had a gap. Such a pass is repeated after an eighth of the scrub period. A new partition gets its first pass within an hour.",
+                "A partition keeps eight findings. Those of the kinds 'unreadable' and 'wrong' are listed for seven days, and the others until a complete pass no longer finds them.");
         exitCodes(
                 "The list was printed. With --now: all copies are equal.",
                 "The command failed. With --now: copies differed, or were not all compared.");

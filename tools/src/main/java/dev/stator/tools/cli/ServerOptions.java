@@ -26,7 +26,7 @@ final class ServerOptions {
 
     /** For the help of import and export. */
     static final String RETRIES =
-            "Throttled and failed requests are retried. The command gives up after three minutes without a success, or after five seconds if the server has never answered.";
+            "Throttled and failed requests are retried, with pauses of up to 10 s. The command gives up after three minutes without a success, or after five seconds if the server has never answered.";
 
     private static final String LOCAL = "http://127.0.0.1:8000";
     private static final int ENDPOINTS_MAX = 256;

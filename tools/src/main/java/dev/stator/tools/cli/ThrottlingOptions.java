@@ -33,7 +33,7 @@ final class ThrottlingOptions {
     private final OptionSpec reset =
             Flags.flag(
                     "--reset",
-                    "Return to the default limits and the configured mode. With --account: delete that account's own quotas.");
+                    "Return to the default limits and the configured mode. Accounts keep their own quotas. With --account: delete that account's own quotas.");
 
     /** By the members of the request. */
     private final Map<String, OptionSpec> numbers = new LinkedHashMap<>();
@@ -50,11 +50,11 @@ final class ThrottlingOptions {
         number(
                 "BurstSeconds",
                 "--burst-seconds",
-                "How many seconds of unused capacity a table keeps for bursts, up to 3600. Initially 300.");
+                "How many seconds of unused capacity a table keeps for bursts, from 0 to 3600. It keeps 2 at least. Initially 300.");
         number(
                 "DoublingSeconds",
                 "--doubling-seconds",
-                "On-demand capacity doubles at most once in this many seconds, up to 86400. Initially 1800.");
+                "On-demand capacity doubles at most once in this many seconds, from 1 to 86400. Initially 1800.");
         number(
                 "TableReadUnits",
                 "--table-read-units",

@@ -111,8 +111,7 @@ abstract class PowerLoss implements Fault {
                                     .anyMatch(member -> member.role().equals("LOG")))) {
                 throw new IOException("not every partition has a log replica");
             }
-            return "log replicas in the other rack stand in for %d replicas"
-                    .formatted(groups.size());
+            return "log replicas in the other rack replace %d replicas".formatted(groups.size());
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** The scenarios, in the order in which they run. The manual states the same objectives. */
 public enum Scenario {
     RACK_LOST(
-            "A rack with a storage node and a MemDS node loses its power, until log replicas stand in.",
+            "A rack with a storage node and a MemDS node loses its power, until log replicas take over.",
             new Objectives(10, 5, 60, 99.9)),
     ZONE_LOST(
             "The zone that runs the control plane loses its power.",

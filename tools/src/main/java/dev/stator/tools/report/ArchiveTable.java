@@ -72,14 +72,13 @@ public final class ArchiveTable {
                 .filter(_ -> archive.state() == ArchiveState.OPEN)
                 .ifPresentOrElse(
                         this::addManifest,
-                        () -> lines.add("the archiver has not read the manifest yet"));
+                        () -> lines.add("the archiver has not opened the archive yet"));
     }
 
     private void addManifest(ArchivistStatus status) {
         lines.add(
-                "manifest %d: %s in %s"
+                "stored: %s in %s"
                         .formatted(
-                                status.manifest(),
                                 size(status.storedBytes()),
                                 Problem.counted(status.layers(), "file")));
         status.checked().ifPresent(time -> lines.add("all objects were checked at " + time));
@@ -118,7 +117,7 @@ public final class ArchiveTable {
         String age = ScrubLines.age(spool.spoolAgeSeconds());
         parts.add(bytes == 0 ? "empty" : "%s, the oldest for %s".formatted(size(bytes), age));
         if (spool.lostBytes() > 0) {
-            parts.add(size(spool.lostBytes()) + " given up");
+            parts.add(size(spool.lostBytes()) + " dropped");
         }
         spool.error().ifPresent(error -> parts.add("the upload fails: " + error));
         return String.join("; ", parts);
@@ -130,7 +129,7 @@ public final class ArchiveTable {
                         finding.found(),
                         finding.kind().toLowerCase(Locale.ROOT).replace('_', ' '),
                         finding.group().map(group -> " in partition " + group).orElse(""),
-                        finding.open() ? " (open)" : "",
+                        finding.open() ? " (open)" : " (closed)",
                         finding.detail());
     }
 

@@ -17,7 +17,7 @@ public final class GroupTable {
 
     public static String of(Groups page) {
         List<String> lines = new ArrayList<>();
-        lines.add(ROW.formatted("partition", "table", "leader", "members"));
+        lines.add(ROW.formatted("partition", "table", "leader", "replicas"));
         for (Group group : page.groups()) {
             lines.add(
                     ROW.formatted(
@@ -42,7 +42,9 @@ public final class GroupTable {
             remarks.add(member.role().toLowerCase(Locale.ROOT));
         }
         boolean isFlawed = member.state().isPresent() && !member.is(ReplicaState.OK);
-        if (isFlawed) {
+        if (member.is(ReplicaState.AWAY)) {
+            remarks.add(NodeTable.DOWN);
+        } else if (isFlawed) {
             remarks.add(member.state().orElseThrow().name().toLowerCase(Locale.ROOT));
         }
         // One entry is the least that the server says of a member that does not follow the log.

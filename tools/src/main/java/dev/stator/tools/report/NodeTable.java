@@ -3,6 +3,7 @@ package dev.stator.tools.report;
 import dev.stator.model.admin.NodeCall.CountedReplicas;
 import dev.stator.model.admin.NodeCall.Disk;
 import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.NodeState;
 import dev.stator.model.admin.NodeCall.Nodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.Optional;
 
 /** The answer of ListNodes, for people to read. */
 public final class NodeTable {
+    /** The word for the state that JSON calls AWAY. */
+    static final String DOWN = "down";
+
     private static final String ROW = "%-20s %-8s %-9s %9s %8s %7s  %-8s %17s %5s  %s";
     private static final double GIB = 1L << 30;
 
@@ -69,11 +73,13 @@ public final class NodeTable {
         return ROW.formatted(
                 node.name(),
                 node.zone(),
-                node.state().name().toLowerCase(Locale.ROOT),
+                node.state() == NodeState.AWAY
+                        ? DOWN
+                        : node.state().name().toLowerCase(Locale.ROOT),
                 isUncounted ? "-" : node.replicas(),
                 node.counted()
                         .map(counted -> Long.toString(counted.wholeReplicas()))
-                        .orElse(node.isAnswering() ? "-" : "away"),
+                        .orElse(node.isAnswering() ? "-" : DOWN),
                 isUncounted ? "-" : node.leads(),
                 node.rack().orElse("-"),
                 node.disk().map(NodeTable::free).orElse("-"),

@@ -53,7 +53,7 @@ public final class Problem {
                 "These partitions have only two complete replicas.",
                 new SameAs("ReplicasMissing")),
         SCRUB_FINDING(
-                "the scrub has found differences that it has not healed",
+                "the scrub has found differences that it has not repaired",
                 "The scrub has an open finding in these partitions.",
                 new SameAs("ScrubFinding")),
         DAMAGED_FILES(
@@ -80,7 +80,7 @@ public final class Problem {
                 new Action(
                         "Wait for it to catch up, and stop no node meanwhile. If it stays behind, check its disk and network.")),
         ABSENT(
-                "node %s has no vote while a log replica stands in for it",
+                "node %s has no vote while a log replica replaces it",
                 "The node is back, and a log replica still votes in its place. Wait for it.",
                 new SameAs("ReplicasMissing")),
         BACKUP_LOST("backups are lost", "Backups cannot be restored.", new SameAs("BackupsLost")),

@@ -70,8 +70,8 @@ final class ScrubLines {
                                     .formatted(
                                             node,
                                             count == 0
-                                                    ? "no row was healed"
-                                                    : "healed %s, with evidence on %s"
+                                                    ? "no row was repaired"
+                                                    : "repaired %s, and saved the old values on %s"
                                                             .formatted(rows, node));
                     case "UNHEALED" ->
                             "%s differs from two other copies in %s; nothing was changed, its log says why"
@@ -89,7 +89,7 @@ final class ScrubLines {
                             "the archive differs from the replicas in %s; no replica was changed"
                                     .formatted(count == 0 ? "a range" : rows);
                     case "STATE" ->
-                            "the state of %s differs; nothing was changed"
+                            "the metadata of %s differs; nothing was changed"
                                     .formatted(node.isEmpty() ? "the replicas" : node);
                     case "INDEX" ->
                             "a global index differs from the items in %s; nothing was changed"

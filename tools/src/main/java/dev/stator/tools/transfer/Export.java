@@ -1,5 +1,6 @@
 package dev.stator.tools.transfer;
 
+import dev.stator.interchange.Shown;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.interchange.json.TypedValues;
@@ -58,8 +59,11 @@ public final class Export {
                     target.kept()
                             .ifPresent(file ->
                                     progress.note(
-                                            "%,d items are kept in %s; run the same command again to continue"
-                                                    .formatted(target.state().items(), file)));
+                                            "kept %s in %s; run the same command again to continue"
+                                                    .formatted(
+                                                            Shown.counted(
+                                                                    target.state().items(), "item"),
+                                                            file)));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package dev.stator.tools.transfer;
 
+import dev.stator.interchange.Shown;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
@@ -78,7 +79,7 @@ final class ExportSpool implements AutoCloseable {
         if (state.isEmpty() || state.get().bytes() > file.length()) {
             objection = "is damaged";
         } else if (!state.get().subject().equals(subject)) {
-            objection = "is of another endpoint or table, or had other flags";
+            objection = "is for another endpoint or table, or had other flags";
         } else if (Files.getLastModifiedTime(statePath)
                 .toInstant()
                 .plus(PAUSE_MAX)
@@ -86,8 +87,10 @@ final class ExportSpool implements AutoCloseable {
             objection = "is older than " + PAUSE_MAX.toHours() + " hours";
         } else {
             notes.accept(
-                    "the export of %s continues after %,d items; --restart starts over"
-                            .formatted(state.get().began(), state.get().items()));
+                    "the export of %s continues after %s; --restart starts over"
+                            .formatted(
+                                    state.get().began(),
+                                    Shown.counted(state.get().items(), "item")));
             return state;
         }
         notes.accept("the interrupted export in " + path + " " + objection + "; starting over");

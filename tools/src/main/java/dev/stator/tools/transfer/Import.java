@@ -2,6 +2,7 @@ package dev.stator.tools.transfer;
 
 import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions;
@@ -190,8 +191,8 @@ public final class Import {
                 run.finish();
                 if (ledger.totals().records() > 0) {
                     progress.note(
-                            "%,d rows were imported or reported before the following error"
-                                    .formatted(ledger.totals().records()));
+                            "imported or reported before the following error: "
+                                    + Shown.counted(ledger.totals().records(), "row"));
                 }
                 throw e;
             } finally {

@@ -14,6 +14,6 @@ public final class TransferException extends Exception {
 
     /** The server has answered in a form that the API does not have. */
     static TransferException ofAnswer(String flaw) {
-        return new TransferException("an answer that is none: " + flaw);
+        return new TransferException("an invalid answer: " + flaw);
     }
 }

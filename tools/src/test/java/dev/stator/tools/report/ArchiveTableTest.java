@@ -30,7 +30,7 @@ class ArchiveTableTest {
                         archive s3://backups
                         epoch 00000000000000ab since 2026-01-01T00:00:00Z
                         the epoch before was left: a copy
-                        manifest 7: 20 MiB in 2 files
+                        stored: 20 MiB in 2 files
                         full copies of partitions to be taken: 1
 
                         table                          days  earliest                     latest
@@ -41,7 +41,7 @@ class ArchiveTableTest {
 
                         node                           upload queue
                         alpha                          empty
-                        beta                           1 KiB, the oldest for 5 min; 2 KiB given up; the upload fails: no route
+                        beta                           1 KiB, the oldest for 5 min; 2 KiB dropped; the upload fails: no route
                         gamma                          no answer
 
                         2026-01-01T08:02:00Z object missing in partition 3 (open): a layer is gone\

@@ -251,7 +251,7 @@ class HealthTest {
                                                         "AWAY ABSENT",
                                                         "OK LOG")))))
                 .containsPattern(
-                        "2 +songs +\\(none\\) +a, b \\(damaged\\), c \\(absent, away\\), d \\(log\\)$");
+                        "2 +songs +\\(none\\) +a, b \\(damaged\\), c \\(absent, down\\), d \\(log\\)$");
     }
 
     @Test

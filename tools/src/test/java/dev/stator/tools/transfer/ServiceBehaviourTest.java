@@ -119,7 +119,7 @@ class ServiceBehaviourTest implements TransferProgress {
         errors.add("AccessDeniedException");
         assertThatThrownBy(() -> export(name, form, direct(), ANY))
                 .hasMessageContaining("AccessDenied");
-        assertThat(notes).singleElement().asString().startsWith("1 items are kept in");
+        assertThat(notes).singleElement().asString().startsWith("kept 1 item in");
         requests.clear();
 
         assertThat(export(name, form, direct(), ANY).items()).isEqualTo(2);
