@@ -112,6 +112,20 @@ final class FakeStreams {
                         stream.table(), stream.stream(), stream.createdAtMillis(), bounds));
     }
 
+    /** The shards that have a successor leave the stream. */
+    void forgetEndedShards(String tableName) {
+        StreamDescriptor stream = lastOf(tableName);
+        List<StreamShardLine> bounds = new ArrayList<>();
+        for (int i = 0; i < stream.bounds().size(); i++) {
+            long group = stream.table().partitions().get(i).groupId();
+            bounds.add(stream.bounds().get(i).withoutEnded(group, nowMillis));
+        }
+        streams.put(
+                new StreamName(tableName, stream.stream().label()),
+                new StreamDescriptor(
+                        stream.table(), stream.stream(), stream.createdAtMillis(), bounds));
+    }
+
     private StreamDescriptor lastOf(String tableName) {
         return streams.entrySet().stream()
                 .filter(entry -> entry.getKey().tableName().equals(tableName))

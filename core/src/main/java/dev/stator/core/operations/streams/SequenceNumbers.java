@@ -87,12 +87,17 @@ record SequenceNumbers(StreamShardName shard, long namedSinceMillis) {
                 Locale.ROOT, "2%019d%010d", lsn, Long.remainderUnsigned(hash, CHECKSUM_BOUND));
     }
 
+    /** Returns the index at which the LSN's digits end in a number of either form. */
+    static int endOfLsn(String number) {
+        return number.length() == PLAIN_DIGITS ? PLAIN_DIGITS : NAMED_DIGITS - CHECKSUM_DIGITS;
+    }
+
     /** Returns the LSN; empty if this shard has no such number. */
     OptionalLong lsn(String number) {
         if (number.length() != PLAIN_DIGITS && number.length() != NAMED_DIGITS) {
             return OptionalLong.empty();
         }
-        int end = number.length() == PLAIN_DIGITS ? PLAIN_DIGITS : NAMED_DIGITS - CHECKSUM_DIGITS;
+        int end = endOfLsn(number);
         long lsn = 0;
         for (int i = 1; i < end; i++) {
             int digit = number.charAt(i) - '0';

@@ -1,0 +1,64 @@
+package dev.stator.core.consumer;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.GetShardIteratorResponse;
+import dev.stator.core.operations.api.ShardIteratorType;
+import dev.stator.core.operations.streams.GetShardIteratorRequest;
+import dev.stator.model.error.ApiError;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** Gets the iterators of one stream a few at a time, since auto-admin answers each request. */
+final class IteratorRequests {
+    private static final int RUNNING_MAX = 8;
+
+    private final StreamSource source;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+
+    IteratorRequests(StreamSource source) {
+        this.source = source;
+    }
+
+    void get(
+            String shardId,
+            ShardIteratorType type,
+            Consumer<String> then,
+            Consumer<ApiError> failed) {
+        ApiRequest request =
+                new GetShardIteratorRequest(
+                        source.streamArn(), shardId, type, Optional.empty(), OptionalLong.empty());
+        waiting.add(() ->
+                source.run(
+                        request,
+                        response -> {
+                            ended();
+                            then.accept(((GetShardIteratorResponse) response).shardIterator());
+                        },
+                        error -> {
+                            ended();
+                            failed.accept(error);
+                        }));
+        startNext();
+    }
+
+    /** Drops the requests that have not begun. */
+    void close() {
+        waiting.clear();
+    }
+
+    private void ended() {
+        running--;
+        startNext();
+    }
+
+    private void startNext() {
+        if (running < RUNNING_MAX && !waiting.isEmpty()) {
+            running++;
+            waiting.remove().run();
+        }
+    }
+}

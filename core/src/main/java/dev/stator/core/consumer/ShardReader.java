@@ -1,0 +1,143 @@
+package dev.stator.core.consumer;
+
+import dev.stator.core.operations.api.GetRecordsResponse;
+import dev.stator.core.operations.api.ShardIteratorType;
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.streams.GetRecordsRequest;
+import dev.stator.core.operations.streams.StreamPositions;
+import dev.stator.core.wire.StreamBounds;
+import dev.stator.model.error.ApiError;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Reads one shard at any position, and never skips a record silently. It makes a fresh iterator for
+ * each read, so none expires. Reads may overlap.
+ */
+public final class ShardReader {
+    private static final int WAIT_MILLIS = 3_000;
+
+    private final StreamSource source;
+    private final IteratorRequests iterators;
+    private final String shardId;
+    private final Runnable missing;
+
+    /** The latest iterator, which the next ones are made from; empty before the first read. */
+    private String iterator = "";
+
+    /**
+     * @param toLsn the page has all records up to this position, or {@link Cursor#END}
+     * @param trimmed how many records were lost instead; entries without a record count too
+     */
+    public record Page(List<StreamRecord> records, long toLsn, long trimmed) {}
+
+    /**
+     * @param waits whether the read waits a few seconds for a record if there is none
+     */
+    public record Read(long afterLsn, int limit, boolean waits) {}
+
+    /**
+     * @param missing is run when the shard or the stream is not found
+     */
+    ShardReader(StreamSource source, IteratorRequests iterators, String shardId, Runnable missing) {
+        this.source = source;
+        this.iterators = iterators;
+        this.shardId = shardId;
+        this.missing = missing;
+    }
+
+    public static long lsnOf(StreamRecord record) {
+        return StreamPositions.ofNumber(record.change().sequenceNumber());
+    }
+
+    public void read(Read read, Consumer<Page> then, Consumer<ApiError> failed) {
+        get(
+                read,
+                false,
+                then,
+                error -> {
+                    if (error instanceof ApiError.TrimmedDataAccess) {
+                        skipTrimmed(read.afterLsn(), then, failed);
+                        return;
+                    }
+                    if (error instanceof ApiError.ResourceNotFound) {
+                        missing.run();
+                    }
+                    failed.accept(error);
+                });
+    }
+
+    private void skipTrimmed(long afterLsn, Consumer<Page> then, Consumer<ApiError> failed) {
+        LongConsumer ended =
+                endLsn -> {
+                    long lost = endLsn < StreamBounds.UNTOLD ? Math.max(1, endLsn - afterLsn) : 1;
+                    then.accept(new Page(List.of(), Cursor.END, lost));
+                };
+        findOldest(
+                afterLsn,
+                lsn -> {
+                    if (lsn == Cursor.END) {
+                        findLatest(ended, failed);
+                    } else {
+                        then.accept(new Page(List.of(), lsn, lsn - afterLsn));
+                    }
+                },
+                failed);
+    }
+
+    /** Finds the position before the oldest record that is left above a position. */
+    void findOldest(long afterLsn, LongConsumer then, Consumer<ApiError> failed) {
+        get(
+                new Read(afterLsn, 1, false),
+                true,
+                page ->
+                        then.accept(
+                                page.records().isEmpty()
+                                        ? page.toLsn()
+                                        : lsnOf(page.records().getFirst()) - 1),
+                failed);
+    }
+
+    /** Finds the position after the newest record. */
+    void findLatest(LongConsumer then, Consumer<ApiError> failed) {
+        iterators.get(
+                shardId,
+                ShardIteratorType.LATEST,
+                found -> {
+                    iterator = found;
+                    then.accept(StreamPositions.ofIterator(found));
+                },
+                failed);
+    }
+
+    private void get(
+            Read read, boolean skipsTrimmed, Consumer<Page> then, Consumer<ApiError> failed) {
+        if (iterator.isEmpty()) {
+            iterators.get(
+                    shardId,
+                    ShardIteratorType.TRIM_HORIZON,
+                    found -> {
+                        iterator = found;
+                        get(read, skipsTrimmed, then, failed);
+                    },
+                    failed);
+            return;
+        }
+        source.run(
+                new GetRecordsRequest(
+                        StreamPositions.move(
+                                iterator, read.afterLsn(), skipsTrimmed, source.wallMillis()),
+                        read.limit(),
+                        read.waits() ? WAIT_MILLIS : 0),
+                response -> {
+                    GetRecordsResponse page = (GetRecordsResponse) response;
+                    Optional<String> next = page.nextShardIterator();
+                    iterator = next.orElse(iterator);
+                    long toLsn = next.map(StreamPositions::ofIterator).orElse(Cursor.END);
+                    then.accept(new Page(page.records(), Math.max(toLsn, read.afterLsn()), 0));
+                },
+                failed);
+    }
+}

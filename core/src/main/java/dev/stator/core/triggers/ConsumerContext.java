@@ -1,0 +1,49 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.consumer.StreamSource;
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.context.IamResource;
+import dev.stator.model.error.ApiError;
+import java.util.function.Consumer;
+
+/** What all mappings of a process share. */
+record ConsumerContext(
+        ConsumerPort port, RequestPort requests, FunctionPort functions, DeliveryMemory memory) {
+
+    /**
+     * Returns how many calls the mapping's function takes at once; zero if it is not known here.
+     */
+    int concurrency(Mapping mapping) {
+        return functions
+                .concurrency(mapping.accountId(), mapping.settings().functionName())
+                .orElse(0);
+    }
+
+    StreamSource sourceOf(Mapping mapping) {
+        String arn = IamResource.of(mapping.stream()).toArn(mapping.region(), mapping.accountId());
+        RequestPort regional = port.requestsIn(mapping.region());
+        return new StreamSource() {
+            @Override
+            public String streamArn() {
+                return arn;
+            }
+
+            @Override
+            public void run(
+                    ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
+                regional.run(mapping.accountId(), request, answered, failed);
+            }
+
+            @Override
+            public long wallMillis() {
+                return port.wallMillis();
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                port.after(delayNanos, task);
+            }
+        };
+    }
+}

@@ -1,0 +1,365 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.consumer.Cursor;
+import dev.stator.core.consumer.ShardReader;
+import dev.stator.core.consumer.StreamFollower;
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.triggers.FunctionPort.FailedBatch;
+import dev.stator.core.triggers.FunctionPort.Invocation;
+import dev.stator.model.Bytes;
+import dev.stator.model.error.ApiError;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Delivers a stream by one revision of a mapping. A mapping that is disabled, or whose function is
+ * not known here, still follows each shard up to its next record. So it tells that record's age,
+ * and the end of the retention loses nothing of an idle shard.
+ */
+final class Delivery implements StreamFollower.Sink {
+    private static final String PROBLEM = "PROBLEM: ";
+
+    private final ConsumerContext context;
+    private final Mapping mapping;
+    private final Totals totals;
+    private final boolean knowsFunction;
+    private final FunctionPort.Encoder encoder;
+    private final DeliveryMemory.Share memory;
+    private final StreamFollower follower;
+    private final SortedMap<String, ShardDelivery> shards = new TreeMap<>();
+    private final ReadyLanes forFunction;
+    private final ReadyLanes forBucket = new ReadyLanes(new Turns(() -> 1), true);
+
+    /** The shards that wait for memory, in the order in which they get it. */
+    private final SequencedSet<ShardDelivery> starved = new LinkedHashSet<>();
+
+    /** What currently holds up a lane, a shard or the follower. */
+    private final SequencedMap<Object, String> problems = new LinkedHashMap<>();
+
+    private final Runnable changed;
+    private int calls;
+    private boolean isClosed;
+    private boolean hasEnded;
+
+    /** The lanes that wait for a turn. Together they are one taker. */
+    private static final class ReadyLanes implements Turns.Taker {
+        private final SequencedSet<Lane> lanes = new LinkedHashSet<>();
+        private final Turns turns;
+        private final boolean givesUp;
+
+        ReadyLanes(Turns turns, boolean givesUp) {
+            this.turns = turns;
+            this.givesUp = givesUp;
+        }
+
+        void add(Lane lane) {
+            if (lanes.add(lane)) {
+                turns.await(this);
+            }
+        }
+
+        @Override
+        public boolean takeTurn(Runnable ended) {
+            while (!lanes.isEmpty()) {
+                if (lanes.removeFirst().start(givesUp, ended)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** What a delivery continues from. */
+    record Start(Mapping mapping, List<Cursor> cursors, Totals totals) {}
+
+    /**
+     * @param turns of the function
+     * @param changed is run when it has started, has ended, or is drained
+     */
+    Delivery(ConsumerContext context, Start start, Turns turns, Runnable changed) {
+        this.context = context;
+        this.mapping = start.mapping();
+        this.totals = start.totals();
+        this.changed = changed;
+        knowsFunction = context.concurrency(mapping) > 0;
+        // The filter may change before delivery resumes, so it must pass over nothing until then.
+        encoder =
+                isDelivering()
+                        ? context.functions().encoder(mapping)
+                        : _ -> Optional.of(Bytes.EMPTY);
+        memory = context.memory().new Share();
+        forFunction = new ReadyLanes(turns, false);
+        boolean isLatest = mapping.startingPosition() == Mapping.StartingPosition.LATEST;
+        follower = new StreamFollower(context.sourceOf(mapping), this, start.cursors(), isLatest);
+    }
+
+    void start() {
+        follower.start();
+    }
+
+    /** Starts no more calls. */
+    void close() {
+        isClosed = true;
+        follower.close();
+        forFunction.turns.leave(forFunction);
+        shards.values().forEach(ShardDelivery::close);
+        starved.clear();
+    }
+
+    boolean isDrained() {
+        return isClosed && calls == 0;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean isStarting() {
+        return follower.isStarting();
+    }
+
+    boolean isOutdated(Mapping latest) {
+        return latest.revision() > mapping.revision()
+                || knowsFunction != (context.concurrency(mapping) > 0);
+    }
+
+    List<Cursor> cursors() {
+        return follower.cursors();
+    }
+
+    /** Returns the API's LastProcessingResult. */
+    String result() {
+        if (!knowsFunction && mapping.settings().isEnabled()) {
+            return PROBLEM + "Function not found: no running router lists it for this account";
+        }
+        return problems.isEmpty() ? totals.outcome : PROBLEM + problems.lastEntry().getValue();
+    }
+
+    long oldestAgeMillis() {
+        long nowMillis = port().wallMillis();
+        return nowMillis
+                - shards.values().stream()
+                        .mapToLong(ShardDelivery::oldestMillis)
+                        .reduce(nowMillis, Math::min);
+    }
+
+    /** Gives up memory that others need, and tries again to get what others have released. */
+    void tick() {
+        if (memory.isExcessive()) {
+            shards.values().forEach(ShardDelivery::dropQueues);
+            advanceAll();
+        }
+        memoryReleased();
+    }
+
+    private void advanceAll() {
+        List.copyOf(shards.values()).forEach(ShardDelivery::advance);
+    }
+
+    // ---- From the follower
+
+    @Override
+    public void open(Cursor cursor, ShardReader reader) {
+        ShardDelivery shard = new ShardDelivery(this, cursor, reader);
+        shards.put(cursor.shardId(), shard);
+        shard.read();
+    }
+
+    @Override
+    public void lost(String shardId, long records) {
+        Optional.ofNullable(shards.remove(shardId)).ifPresent(ShardDelivery::close);
+        trimmed(shardId, records);
+    }
+
+    @Override
+    public void listed() {
+        solved(follower);
+        changed.run();
+    }
+
+    @Override
+    public void ended() {
+        hasEnded = true;
+        changed.run();
+    }
+
+    @Override
+    public void failed(ApiError error) {
+        unreadable(follower, error);
+    }
+
+    // ---- For shards and lanes
+
+    ConsumerPort port() {
+        return context.port();
+    }
+
+    Mapping mapping() {
+        return mapping;
+    }
+
+    boolean isDelivering() {
+        return knowsFunction && mapping.settings().isEnabled();
+    }
+
+    Optional<Bytes> encode(StreamRecord record) {
+        return encoder.encode(record);
+    }
+
+    void moved(ShardDelivery shard, Cursor cursor) {
+        follower.advance(cursor);
+        if (cursor.isAtEnd()) {
+            shards.remove(shard.id());
+            shard.close();
+        }
+    }
+
+    DeliveryMemory.Share memory() {
+        return memory;
+    }
+
+    /**
+     * Reserves memory for a page.
+     *
+     * @return for how many records; zero if the shard must wait, and is told to read later
+     */
+    int reserve(ShardDelivery shard, int records, long recordBytes) {
+        if (starved.isEmpty() || starved.getFirst().equals(shard)) {
+            // Small remainders are left alone, or the pages of many shards would shrink for good.
+            int least = memory.isEmpty() ? 1 : Math.max(1, records / 4);
+            for (int limit = records; limit >= least; limit /= 2) {
+                if (limit == 1
+                        ? memory.takeRecord(recordBytes)
+                        : memory.take(limit * recordBytes)) {
+                    starved.remove(shard);
+                    return limit;
+                }
+            }
+        }
+        if (starved.add(shard) && starved.size() == 1) {
+            port().after(0, this::advanceAll);
+        }
+        return 0;
+    }
+
+    void needsNoMemory(ShardDelivery shard) {
+        starved.remove(shard);
+    }
+
+    /** Batches do not wait for their window then. */
+    boolean isShortOfMemory() {
+        return !starved.isEmpty();
+    }
+
+    void memoryReleased() {
+        while (!starved.isEmpty()) {
+            ShardDelivery first = starved.getFirst();
+            first.read();
+            if (starved.contains(first)) {
+                return;
+            }
+        }
+    }
+
+    void awaitTurn(Lane lane, boolean givesUp) {
+        (givesUp ? forBucket : forFunction).add(lane);
+    }
+
+    void invoke(List<Bytes> records, Consumer<Invocation> then, Runnable ended) {
+        calls++;
+        context.functions()
+                .invoke(
+                        mapping,
+                        records,
+                        invocation -> {
+                            totals.invocations++;
+                            then.accept(invocation);
+                            callEnded(ended);
+                        });
+    }
+
+    /** Gives a batch up once the bucket has it. The outcome is the cause of a failure. */
+    void giveUp(FailedBatch batch, Consumer<Optional<String>> then, Runnable ended) {
+        calls++;
+        Consumer<Optional<String>> stored =
+                failure -> {
+                    if (failure.isEmpty()) {
+                        totals.givenUp += batch.records().size();
+                        warnOf(batch);
+                    }
+                    then.accept(failure);
+                    callEnded(ended);
+                };
+        if (mapping.settings().failureBucket().isPresent()) {
+            context.functions().store(mapping, batch, stored);
+        } else {
+            port().after(0, () -> stored.accept(Optional.empty()));
+        }
+    }
+
+    private void callEnded(Runnable ended) {
+        calls--;
+        ended.run();
+        memoryReleased();
+        if (isDrained()) {
+            changed.run();
+        }
+    }
+
+    void delivered(int records) {
+        totals.delivered += records;
+        totals.outcome = "OK";
+    }
+
+    void failed(String problem) {
+        totals.errors++;
+        totals.outcome = PROBLEM + problem;
+    }
+
+    void trimmed(String shardId, long records) {
+        totals.addTrimmed(records, mapping, port().wallMillis());
+        totals.outcome = PROBLEM + "Records were trimmed before they were read";
+        warn("lost about " + records + " records of " + shardId + ": they were trimmed");
+    }
+
+    private void warnOf(FailedBatch batch) {
+        String reason =
+                switch (batch.reason()) {
+                    case RETRIES_EXHAUSTED -> "their retries are exhausted";
+                    case RECORD_AGE_EXCEEDED -> "they are too old";
+                };
+        totals.outcome = PROBLEM + "Records were given up: " + reason;
+        warn(
+                "gave up %s records of %s, from %s to %s: %s"
+                        .formatted(
+                                batch.records().size(),
+                                batch.shardId(),
+                                batch.first().sequenceNumber(),
+                                batch.last().sequenceNumber(),
+                                reason));
+    }
+
+    private void warn(String what) {
+        String table = mapping.stream().tableName();
+        port().warn("event source mapping " + mapping.uuid() + " of table " + table + " " + what);
+    }
+
+    void hasProblem(Object holder, String problem) {
+        problems.putLast(holder, problem);
+    }
+
+    void unreadable(Object holder, ApiError error) {
+        hasProblem(holder, "The stream cannot be read: " + error.message());
+    }
+
+    void solved(Object holder) {
+        problems.remove(holder);
+    }
+}

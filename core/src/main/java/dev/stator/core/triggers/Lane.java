@@ -1,0 +1,358 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.triggers.FunctionPort.FailedBatch;
+import dev.stator.core.triggers.FunctionPort.Invocation;
+import dev.stator.core.triggers.FunctionPort.StreamPosition;
+import dev.stator.model.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the records of some keys of a shard, one batch after the other. A shard has as many
+ * lanes as the mapping's ParallelizationFactor.
+ *
+ * <pre>
+ * FILLING  it queues records until the batch is full or its window is over
+ * READY    it waits for a turn at the function, or at the bucket if the batch is to be given up
+ * CALLING  the batch is under way, and the queue fills again
+ * PAUSED   after a failure. It holds no record, and reads the batch again afterwards
+ * </pre>
+ */
+final class Lane {
+    /** Lambda's 6 MB, less the event's own braces. */
+    static final int EVENT_BYTES_MAX = 6_000_000 - 16;
+
+    /** What a queued record takes besides its encoding. */
+    static final int RECORD_OVERHEAD_BYTES = 192;
+
+    private static final int READ_AHEAD_RECORDS_MIN = 100;
+    private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long a batch waits beyond its window for records that the shard already has. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** How often a mapping that does not deliver looks whether its next record is still there. */
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private record Queued(long lsn, StreamPosition position, Bytes encoded) {
+        long heldBytes() {
+            return (long) encoded.size() + RECORD_OVERHEAD_BYTES;
+        }
+    }
+
+    private final Delivery delivery;
+    private final ShardDelivery shard;
+    private final MappingSettings settings;
+    private final Deque<Queued> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private List<Queued> batch = List.of();
+
+    /** The lane's records up to here are done, under way or queued. */
+    private long readLsn;
+
+    /** The position and time of a record that was seen, but is not held. */
+    private long droppedLsn;
+
+    private long droppedSeconds;
+
+    /** The ends of the batches that have failed, the lowest first. A retry stops at the first. */
+    private final Deque<Long> retryEnds = new ArrayDeque<>();
+
+    /** How often the first of these batches has failed, and how often the lane has paused. */
+    private int attempts;
+
+    private int pauses;
+    private long windowStartNanos;
+    private boolean isPaused;
+    private boolean hasTimer;
+
+    Lane(Delivery delivery, ShardDelivery shard, long lsn) {
+        this.delivery = delivery;
+        this.shard = shard;
+        this.settings = delivery.mapping().settings();
+        this.readLsn = lsn;
+    }
+
+    long readLsn() {
+        return readLsn;
+    }
+
+    /** Returns the position up to which all its records are delivered or counted. */
+    long doneLsn() {
+        Queued first = oldestHeld();
+        return first == null ? readLsn : first.lsn() - 1;
+    }
+
+    /** Returns when its oldest undelivered record was written; Long.MAX_VALUE if none is known. */
+    long oldestMillis() {
+        Queued first = oldestHeld();
+        if (first != null) {
+            return TimeUnit.SECONDS.toMillis(first.position().createdAtSeconds());
+        }
+        return readLsn < droppedLsn ? TimeUnit.SECONDS.toMillis(droppedSeconds) : Long.MAX_VALUE;
+    }
+
+    private @Nullable Queued oldestHeld() {
+        return batch.isEmpty() ? queue.peek() : batch.getFirst();
+    }
+
+    // ---- Reading
+
+    int targetRecords() {
+        return Math.max(settings.batchSize(), READ_AHEAD_RECORDS_MIN);
+    }
+
+    boolean wantsRecords() {
+        return takesPage(readLsn) && queue.size() < targetRecords();
+    }
+
+    /** A lane that passes over a page falls behind the others, and reads the page later. */
+    boolean takesPage(long afterLsn) {
+        return !isPaused
+                && afterLsn <= readLsn
+                && readLsn < shard.untilLsn()
+                && queue.size() < 2 * targetRecords()
+                && queuedBytes < EVENT_BYTES_MAX;
+    }
+
+    /** Queues a record. Returns false if there is no memory for it. */
+    boolean offer(long lsn, StreamRecord.Change change, Bytes encoded) {
+        if (queue.isEmpty() && readLsn >= droppedLsn) {
+            windowStartNanos = delivery.port().nowNanos();
+        }
+        StreamPosition position =
+                new StreamPosition(change.sequenceNumber(), change.createdAtSeconds());
+        Queued record = new Queued(lsn, position, encoded);
+        if (!delivery.memory().takeRecord(record.heldBytes())) {
+            noteDropped(record);
+            return false;
+        }
+        queue.add(record);
+        queuedBytes += encoded.size();
+        return true;
+    }
+
+    void readTo(long lsn) {
+        readLsn = Math.max(readLsn, lsn);
+    }
+
+    /** Forgets the queued records, which are then read again. */
+    void dropQueue() {
+        if (!queue.isEmpty()) {
+            rewind(queue.getFirst());
+            release(queue);
+            queue.clear();
+            queuedBytes = 0;
+        }
+    }
+
+    private void rewind(Queued first) {
+        readLsn = first.lsn() - 1;
+        noteDropped(first);
+    }
+
+    private void noteDropped(Queued record) {
+        droppedLsn = record.lsn();
+        droppedSeconds = record.position().createdAtSeconds();
+    }
+
+    private void release(Collection<Queued> records) {
+        delivery.memory().release(records.stream().mapToLong(Queued::heldBytes).sum());
+    }
+
+    // ---- Batches
+
+    /** Asks for a turn if a batch is ready. */
+    void advance() {
+        while (!retryEnds.isEmpty() && retryEnds.getFirst() <= doneLsn()) {
+            retryEnds.removeFirst();
+            attempts = 0;
+            pauses = 0;
+            delivery.solved(this);
+        }
+        if (!queue.isEmpty() && !delivery.isDelivering()) {
+            pause(LOOK_NANOS);
+        } else if (isReady()) {
+            delivery.awaitTurn(this, isGivingUp());
+        }
+    }
+
+    private boolean isReady() {
+        if (!batch.isEmpty() || queue.isEmpty()) {
+            return false;
+        }
+        if (queue.size() >= settings.batchSize()
+                || queuedBytes >= EVENT_BYTES_MAX
+                || readLsn >= endLsn()
+                || delivery.isShortOfMemory()) {
+            return true;
+        }
+        long waitNanos =
+                TimeUnit.SECONDS.toNanos(settings.batchingWindowSeconds())
+                        + (shard.hasRecordsAfter(readLsn) ? GATHER_NANOS : 0)
+                        - (delivery.port().nowNanos() - windowStartNanos);
+        if (waitNanos > 0 && !hasTimer) {
+            hasTimer = true;
+            shard.after(waitNanos, () -> hasTimer = false);
+        }
+        return waitNanos <= 0 && retryEnds.isEmpty();
+    }
+
+    private long endLsn() {
+        return retryEnds.isEmpty() ? shard.untilLsn() : retryEnds.getFirst();
+    }
+
+    private boolean isGivingUp() {
+        return areRetriesExhausted() || isTooOld(queue.getFirst());
+    }
+
+    private boolean areRetriesExhausted() {
+        return settings.retriesMax() != MappingSettings.UNLIMITED
+                && attempts > settings.retriesMax();
+    }
+
+    /** A record's time is rounded down to seconds. */
+    private boolean isTooOld(Queued record) {
+        long nowSeconds = TimeUnit.MILLISECONDS.toSeconds(delivery.port().wallMillis());
+        return settings.recordAgeSecondsMax() != MappingSettings.UNLIMITED
+                && nowSeconds - record.position().createdAtSeconds()
+                        > settings.recordAgeSecondsMax();
+    }
+
+    /**
+     * Uses a turn, unless things have changed while the lane waited for it.
+     *
+     * @param givesUp whether it is a turn at the bucket
+     */
+    boolean start(boolean givesUp, Runnable ended) {
+        if (!isReady() || givesUp != isGivingUp()) {
+            advance();
+            return false;
+        }
+        boolean onlyOld = givesUp && !areRetriesExhausted();
+        batch = new ArrayList<>();
+        long bytes = 0;
+        do {
+            batch.add(queue.remove());
+            queuedBytes -= batch.getLast().encoded().size();
+            bytes += batch.getLast().encoded().size() + 1;
+        } while (!queue.isEmpty()
+                && batch.size() < settings.batchSize()
+                && bytes + queue.getFirst().encoded().size() <= EVENT_BYTES_MAX
+                && queue.getFirst().lsn() <= endLsn()
+                && (!onlyOld || isTooOld(queue.getFirst())));
+        windowStartNanos = delivery.port().nowNanos();
+        List<Bytes> records = batch.stream().map(Queued::encoded).toList();
+        if (givesUp) {
+            giveUp(records, onlyOld, ended);
+        } else {
+            delivery.invoke(records, this::invoked, ended);
+        }
+        shard.read();
+        return true;
+    }
+
+    private void giveUp(List<Bytes> records, boolean isForAge, Runnable ended) {
+        delivery.giveUp(
+                new FailedBatch(
+                        shard.id(),
+                        isForAge
+                                ? FailedBatch.Reason.RECORD_AGE_EXCEEDED
+                                : FailedBatch.Reason.RETRIES_EXHAUSTED,
+                        attempts,
+                        batch.getFirst().position(),
+                        batch.getLast().position(),
+                        records),
+                failure -> {
+                    if (failure.isPresent()) {
+                        retry(0, "The failure destination cannot be written: " + failure.get());
+                        backOff();
+                    }
+                    finish();
+                },
+                ended);
+    }
+
+    private void invoked(Invocation invocation) {
+        switch (invocation) {
+            case Invocation.Succeeded() -> delivery.delivered(batch.size());
+            case Invocation.ItemsFailed(List<String> identifiers) -> itemsFailed(identifiers);
+            case Invocation.Failed(String cause) -> failed(0, cause);
+            case Invocation.NotStarted(String cause) -> {
+                String problem = "Function cannot be invoked: " + cause;
+                delivery.failed(problem);
+                retry(0, problem);
+                backOff();
+            }
+        }
+        finish();
+    }
+
+    private void itemsFailed(List<String> identifiers) {
+        List<String> numbers = batch.stream().map(it -> it.position().sequenceNumber()).toList();
+        Set<String> reported = new HashSet<>(identifiers);
+        if (reported.isEmpty()) {
+            delivery.delivered(batch.size());
+        } else if (new HashSet<>(numbers).containsAll(reported)) {
+            int done = (int) numbers.stream().takeWhile(it -> !reported.contains(it)).count();
+            delivery.delivered(done);
+            failed(done, "it reported failed records");
+        } else {
+            failed(0, "it reported a record that is not in the batch");
+        }
+    }
+
+    /** The records from the given index on have failed. Bisection uses up no retry. */
+    private void failed(int done, String cause) {
+        String problem = "Function call failed: " + cause;
+        delivery.failed(problem);
+        retry(done, problem);
+        pauses = done > 0 ? 0 : pauses;
+        if (settings.bisects() && batch.size() > 1) {
+            if (done == 0) {
+                retryEnds.addFirst(batch.get(batch.size() / 2 - 1).lsn());
+            }
+            return;
+        }
+        attempts++;
+        if (!areRetriesExhausted()) {
+            backOff();
+        }
+    }
+
+    private void retry(int done, String problem) {
+        delivery.hasProblem(this, problem);
+        if (batch.getLast().lsn() < endLsn() || retryEnds.isEmpty()) {
+            retryEnds.addFirst(batch.getLast().lsn());
+        }
+        dropQueue();
+        rewind(batch.get(done));
+    }
+
+    private void backOff() {
+        long nanos = FIRST_BACKOFF_NANOS << pauses;
+        pauses += nanos < BACKOFF_NANOS_MAX ? 1 : 0;
+        pause(Math.min(nanos, BACKOFF_NANOS_MAX));
+    }
+
+    private void pause(long nanos) {
+        dropQueue();
+        isPaused = true;
+        shard.after(nanos, () -> isPaused = false);
+    }
+
+    private void finish() {
+        release(batch);
+        batch = List.of();
+        shard.advance();
+    }
+}

@@ -1,0 +1,272 @@
+package dev.stator.core.triggers;
+
+import static dev.stator.core.triggers.TriggerTable.number;
+import static dev.stator.core.triggers.TriggerTable.text;
+import static dev.stator.core.triggers.TriggerTable.value;
+
+import dev.stator.core.triggers.TriggerTable.ItemKey;
+import dev.stator.core.triggers.TriggerTable.Write;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases by which one process at a time invokes a function.
+ *
+ * <pre>
+ * partition key   sort key        holds
+ * leases          function/NAME   holder, a token that each claim renews, and whether the holder
+ *                                 knows the function
+ * leases          process/ID      beat, which its process raises in each round
+ * </pre>
+ *
+ * A lease is valid while its holder's item exists. Whoever has seen the same beat for {@link
+ * #EXPIRY_NANOS} deletes that item, and an id is never used again. The holder invokes only within
+ * {@link #VALID_NANOS} of sending a beat that was stored. No wall clock is involved.
+ *
+ * <p>A process that does not know a function takes its lease if nobody else does, to report that
+ * and to delete mappings. It invokes nothing, so a process that knows the function takes the lease
+ * from it at once.
+ */
+final class Leases {
+    static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(6);
+    static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** How long a free lease is left to the processes that know its function. */
+    private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int WRITES_PER_ROUND_MAX = 256;
+    private static final String PARTITION = "leases";
+    private static final String FUNCTION = "function/";
+    private static final String PROCESS = "process/";
+
+    private record Lease(String holder, String token, boolean knowsFunction) {}
+
+    private record Sighting(long beat, long sinceNanos) {}
+
+    private final ConsumerPort port;
+    private final TriggerTable table;
+    private final String runId;
+    private final Map<String, Lease> held = new TreeMap<>();
+    private Map<String, Sighting> processes = new TreeMap<>();
+    private Map<String, Long> freeSinceNanos = new TreeMap<>();
+
+    /** Empty while this process has no item. */
+    private String id = "";
+
+    /** Makes ids, beats and tokens unique. */
+    private long count;
+
+    private long validUntilNanos;
+
+    /** The writes of the round that have not ended. */
+    private int writes;
+
+    Leases(ConsumerPort port, TriggerTable table, String runId) {
+        this.port = port;
+        this.table = table;
+        this.runId = runId;
+    }
+
+    String id() {
+        return id;
+    }
+
+    static ItemKey keyOfProcess(String id) {
+        return new ItemKey(PARTITION, PROCESS + id);
+    }
+
+    boolean holds(String function) {
+        return held.containsKey(function);
+    }
+
+    boolean mayInvoke(String function) {
+        Lease lease = held.get(function);
+        return lease != null && lease.knowsFunction() && validUntilNanos - port.nowNanos() > 0;
+    }
+
+    /**
+     * Sends a beat, reads all leases, and claims and releases some. Rounds must not overlap.
+     *
+     * @param wanted tells, whenever it is asked, the functions whose leases are needed, and whether
+     *     this process knows them
+     */
+    void round(Supplier<Map<String, Boolean>> wanted, Runnable done) {
+        if (id.isEmpty() && wanted.get().isEmpty()) {
+            done.run();
+            return;
+        }
+        Consumer<ApiError> failed =
+                _ -> {
+                    processes.clear(); // The others may be unable to send their beats too.
+                    done.run();
+                };
+        Consumer<List<Item>> found = items -> act(items, wanted.get(), done);
+        beat(() -> read(Optional.empty(), new ArrayList<>(), found, failed), failed);
+    }
+
+    private void beat(Runnable then, Consumer<ApiError> failed) {
+        String next = id.isEmpty() ? runId + "/" + ++count : id;
+        long sentNanos = port.nowNanos();
+        table.write(
+                new Write(
+                        keyOfProcess(next),
+                        "SET #beat = :beat",
+                        id.isEmpty() ? "attribute_not_exists(#beat)" : "#beat <= :beat",
+                        Map.of(":beat", value(++count))),
+                () -> {
+                    id = next;
+                    validUntilNanos = sentNanos + VALID_NANOS;
+                    then.run();
+                },
+                error -> {
+                    if (error instanceof ApiError.ConditionalCheckFailed) {
+                        abandonId();
+                    }
+                    failed.accept(error);
+                });
+    }
+
+    private void abandonId() {
+        id = "";
+        held.clear();
+    }
+
+    private void read(
+            Optional<ItemKey> after,
+            List<Item> items,
+            Consumer<List<Item>> then,
+            Consumer<ApiError> failed) {
+        table.query(
+                new ItemKey(PARTITION, ""),
+                after,
+                page -> {
+                    items.addAll(page.items());
+                    if (page.last().isPresent()) {
+                        read(page.last(), items, then, failed);
+                    } else {
+                        then.accept(items);
+                    }
+                },
+                failed);
+    }
+
+    /** The processes sort after the leases, so a holder that is missing among them is gone. */
+    private void act(List<Item> items, Map<String, Boolean> wanted, Runnable done) {
+        Map<String, Lease> leases = new TreeMap<>();
+        Map<String, Sighting> seen = new TreeMap<>();
+        for (Item item : items) {
+            String key = ItemKey.of(item).sort();
+            if (key.startsWith(FUNCTION)) {
+                boolean knows = number(item, "knows") == 1;
+                Lease lease = new Lease(text(item, "holder"), text(item, "token"), knows);
+                leases.put(key.substring(FUNCTION.length()), lease);
+            } else {
+                String process = key.substring(PROCESS.length());
+                Sighting now = new Sighting(number(item, "beat"), port.nowNanos());
+                Sighting before = processes.getOrDefault(process, now);
+                seen.put(process, before.beat() == now.beat() ? before : now);
+            }
+        }
+        processes = seen;
+        held.entrySet().removeIf(own -> !own.getValue().equals(leases.get(own.getKey())));
+        writes = 1;
+        expireProcesses(done);
+        claim(leases, wanted, done);
+        release(leases, wanted, done);
+        if (wanted.isEmpty()) {
+            write(Write.delete(keyOfProcess(id), "", Map.of()), () -> {}, done);
+            abandonId();
+        }
+        written(done);
+    }
+
+    private void expireProcesses(Runnable done) {
+        processes.forEach((process, seen) -> {
+            if (port.nowNanos() - seen.sinceNanos() >= EXPIRY_NANOS) {
+                Map<String, AttributeValue> beat = Map.of(":beat", value(seen.beat()));
+                write(Write.delete(keyOfProcess(process), "#beat = :beat", beat), () -> {}, done);
+            }
+        });
+    }
+
+    private boolean isTaken(@Nullable Lease lease) {
+        return lease != null && !lease.holder().equals(id) && processes.containsKey(lease.holder());
+    }
+
+    private void claim(Map<String, Lease> leases, Map<String, Boolean> wanted, Runnable done) {
+        Map<String, Long> free = new TreeMap<>();
+        wanted.forEach((function, knows) -> {
+            Lease lease = leases.get(function);
+            boolean claims;
+            if (lease != null && holds(function)) {
+                claims = lease.knowsFunction() != knows;
+            } else if (lease != null && isTaken(lease)) {
+                claims = knows && !lease.knowsFunction();
+            } else {
+                long sinceNanos = freeSinceNanos.getOrDefault(function, port.nowNanos());
+                free.put(function, sinceNanos);
+                claims = knows || port.nowNanos() - sinceNanos >= PRECEDENCE_NANOS;
+            }
+            if (claims && writes < WRITES_PER_ROUND_MAX) {
+                replace(function, lease, new Lease(id, id + "/" + ++count, knows), done);
+            }
+        });
+        freeSinceNanos = free;
+    }
+
+    private void replace(String function, @Nullable Lease before, Lease next, Runnable done) {
+        held.remove(function);
+        write(
+                new Write(
+                        new ItemKey(PARTITION, FUNCTION + function),
+                        "SET #holder = :holder, #token = :token, #knows = :knows",
+                        "attribute_not_exists(#token) OR #token = :before",
+                        Map.of(
+                                ":holder", value(next.holder()),
+                                ":token", value(next.token()),
+                                ":knows", value(next.knowsFunction() ? 1 : 0),
+                                ":before", value(before == null ? "" : before.token()))),
+                () -> held.put(function, next),
+                done);
+    }
+
+    /** Also removes what gone processes have left. */
+    private void release(Map<String, Lease> leases, Map<String, Boolean> wanted, Runnable done) {
+        held.keySet().retainAll(wanted.keySet());
+        leases.forEach((function, lease) -> {
+            if (!wanted.containsKey(function) && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {
+                ItemKey key = new ItemKey(PARTITION, FUNCTION + function);
+                Map<String, AttributeValue> token = Map.of(":token", value(lease.token()));
+                write(Write.delete(key, "#token = :token", token), () -> {}, done);
+            }
+        });
+    }
+
+    /** The next round sees what has come of a write that fails. */
+    private void write(Write write, Runnable succeeded, Runnable done) {
+        writes++;
+        table.write(
+                write,
+                () -> {
+                    succeeded.run();
+                    written(done);
+                },
+                _ -> written(done));
+    }
+
+    private void written(Runnable done) {
+        if (--writes == 0) {
+            done.run();
+        }
+    }
+}

@@ -1,0 +1,320 @@
+package dev.stator.core.triggers;
+
+import static dev.stator.core.triggers.TriggerTable.value;
+
+import dev.stator.core.consumer.Cursor;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.error.ApiError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One process's hold on one mapping. The mapping's item names its {@code holder}, and has the
+ * holder's {@code checkpoint} and {@code progress}. All three change in one write, on the condition
+ * that {@code serial} is unchanged. So cursors never pass a record that is not counted, and neither
+ * a deposed holder nor a late write changes anything.
+ *
+ * <pre>
+ * CLAIMING  until the item has no holder whose process exists
+ * RUNNING   a revision is delivered. The next one begins when its calls have ended
+ * LEAVING   when the calls have ended, the last checkpoint gives the item up
+ * DONE      also if the mapping is deleted, or another process has claimed it
+ * </pre>
+ */
+final class MappingRun {
+    private static final int CHECKPOINT_FORMAT = 1;
+
+    /** How often cursors are saved that have passed no record for the function. */
+    private static final long IDLE_SAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final String STREAM_ENDED = "The stream is disabled or deleted, and has ended";
+
+    private final ConsumerContext context;
+    private final TriggerTable table;
+    private final String holder;
+    private final Turns turns;
+    private final Runnable whenDone;
+    private StoredMapping wanted;
+    private boolean isHeld;
+    private boolean isLeaving;
+    private boolean isDone;
+    private boolean isCalling;
+
+    /** Whether a claim was sent, which may have been stored or may still be. */
+    private boolean hasClaimed;
+
+    /** The revision that the item had when it was claimed. No older one may run. */
+    private long revisionMin;
+
+    private long serial;
+    private MappingProgress saved = MappingProgress.NONE;
+    private List<Cursor> savedCursors = List.of();
+    private long savedInvocations;
+    private long savedAtNanos;
+    private boolean isSaved = true;
+    private Totals totals = new Totals(MappingProgress.NONE);
+    private long appliedRevision;
+    private Optional<String> stopReason = Optional.empty();
+    private List<Cursor> cursors = List.of();
+    private @Nullable Delivery delivery;
+
+    /**
+     * @param holder this process's id
+     * @param turns of the mapping's function. A run ends when the function changes
+     */
+    MappingRun(
+            ConsumerContext context,
+            StoredMapping wanted,
+            String holder,
+            Turns turns,
+            Runnable whenDone) {
+        this.context = context;
+        this.table = new TriggerTable(context.requests());
+        this.wanted = wanted;
+        this.holder = holder;
+        this.turns = turns;
+        this.whenDone = whenDone;
+    }
+
+    Mapping mapping() {
+        return wanted.mapping();
+    }
+
+    String holder() {
+        return holder;
+    }
+
+    /** Takes the latest revision, which must name the same function. */
+    void follow(StoredMapping latest) {
+        wanted = latest;
+        step(false);
+    }
+
+    void leave() {
+        isLeaving = true;
+        step(false);
+    }
+
+    /** Retries what has failed, and saves what has changed. */
+    void tick() {
+        if (delivery != null) {
+            delivery.tick();
+        }
+        step(true);
+    }
+
+    Optional<MappingStatus> status() {
+        long ageMillis = delivery == null ? 0 : delivery.oldestAgeMillis();
+        return isHeld
+                ? Optional.of(totals.status(mapping(), ageMillis, context.port().wallMillis()))
+                : Optional.empty();
+    }
+
+    private void step(boolean isTick) {
+        if (isDone) {
+            return;
+        }
+        retireDelivery();
+        if (isCalling) {
+            return;
+        }
+        if (wanted.isDeleting() && !isLeaving) {
+            isCalling = true;
+            new MappingStore(table).remove(mapping(), this::finish, this::failed);
+        } else if (isLeaving && !hasClaimed) {
+            finish();
+        } else if (!isHeld) {
+            claim();
+        } else if (isLeaving && delivery == null) {
+            save("", this::finish);
+        } else {
+            apply();
+            if (appliedRevision > saved.appliedRevision() || (isTick && hasNews())) {
+                save(holder, () -> step(false));
+            }
+        }
+    }
+
+    private void retireDelivery() {
+        Delivery running = delivery;
+        if (running == null) {
+            return;
+        }
+        if (isLeaving || running.hasEnded() || running.isOutdated(mapping())) {
+            running.close();
+        }
+        if (running.isDrained()) {
+            cursors = running.cursors();
+            stopReason = running.hasEnded() ? Optional.of(STREAM_ENDED) : stopReason;
+            delivery = null;
+        }
+    }
+
+    private void apply() {
+        Mapping mapping = mapping();
+        if (delivery == null && mapping.revision() >= revisionMin) {
+            // The starting position is taken when the mapping is first enabled.
+            if (stopReason.isPresent() || (cursors.isEmpty() && !mapping.settings().isEnabled())) {
+                appliedRevision = mapping.revision();
+                return;
+            }
+            Delivery.Start start = new Delivery.Start(mapping, cursors, totals);
+            Runnable changed = () -> context.port().after(0, () -> step(false));
+            delivery = new Delivery(context, start, turns, changed);
+            delivery.start();
+        }
+        if (delivery != null && !delivery.isStarting()) {
+            appliedRevision = delivery.mapping().revision();
+        }
+    }
+
+    private void claim() {
+        isCalling = true;
+        table.get(
+                key(),
+                found -> found.ifPresentOrElse(this::claimIfFree, this::finish),
+                this::failed);
+    }
+
+    private void claimIfFree(Item item) {
+        String other = holderOf(item);
+        if (other.isEmpty() || other.equals(holder)) {
+            claim(item);
+            return;
+        }
+        table.get(
+                Leases.keyOfProcess(other),
+                process -> {
+                    if (process.isEmpty()) {
+                        claim(item);
+                    } else {
+                        hasClaimed = false;
+                        isCalling = false;
+                    }
+                },
+                this::failed);
+    }
+
+    private void claim(Item item) {
+        StoredMapping stored = MappingItems.decode(item);
+        revisionMin = stored.mapping().revision();
+        serial = serialOf(item);
+        saved = stored.progress();
+        appliedRevision = saved.appliedRevision();
+        stopReason = saved.stopReason();
+        totals = new Totals(saved);
+        cursors = new ArrayList<>();
+        if (item.get("checkpoint") instanceof AttributeValue.B(Bytes checkpoint)) {
+            BinaryReader reader = new BinaryReader(checkpoint);
+            if (reader.readByte() != CHECKPOINT_FORMAT) {
+                throw new MalformedEncodingException("unknown format of a mapping's checkpoint");
+            }
+            totals.read(reader);
+            while (reader.remaining() > 0) {
+                cursors.add(Cursor.read(reader));
+            }
+        }
+        hasClaimed = true;
+        save(
+                holder,
+                () -> {
+                    isHeld = true;
+                    step(false);
+                });
+    }
+
+    private MappingProgress progress() {
+        // Between two holders the last result stays as it is.
+        String result =
+                delivery != null
+                        ? delivery.result()
+                        : isHeld && !isLeaving ? totals.outcome : saved.lastResult();
+        return totals.progress(appliedRevision, result, stopReason);
+    }
+
+    private List<Cursor> cursors() {
+        return delivery == null ? cursors : delivery.cursors();
+    }
+
+    private boolean hasNews() {
+        return !isSaved
+                || !progress().equals(saved)
+                || totals.invocations != savedInvocations
+                || (context.port().nowNanos() - savedAtNanos >= IDLE_SAVE_NANOS
+                        && !cursors().equals(savedCursors));
+    }
+
+    private void save(String nextHolder, Runnable then) {
+        saved = progress();
+        savedCursors = cursors();
+        savedInvocations = totals.invocations;
+        savedAtNanos = context.port().nowNanos();
+        BinaryWriter checkpoint = new BinaryWriter();
+        checkpoint.writeByte(CHECKPOINT_FORMAT);
+        totals.write(checkpoint);
+        savedCursors.forEach(cursor -> cursor.write(checkpoint));
+        isCalling = true;
+        isSaved = false;
+        table.write(
+                new TriggerTable.Write(
+                        key(),
+                        "SET #serial = :next, #holder = :holder, #checkpoint = :checkpoint,"
+                                + " #progress = :progress",
+                        "attribute_exists(#version)"
+                                + " AND (attribute_not_exists(#serial) OR #serial = :serial)",
+                        Map.of(
+                                ":serial", value(serial),
+                                ":next", value(serial + 1),
+                                ":holder", value(nextHolder),
+                                ":checkpoint", new AttributeValue.B(checkpoint.toBytes()),
+                                ":progress", MappingItems.encode(saved))),
+                () -> {
+                    serial++;
+                    isCalling = false;
+                    isSaved = true;
+                    then.run();
+                },
+                this::failed);
+    }
+
+    /** The next tick tries again. */
+    private void failed(ApiError error) {
+        isCalling = false;
+        if (isHeld && error instanceof ApiError.ConditionalCheckFailed(var _, var item)) {
+            if (item.isPresent() && holderOf(item.get()).equals(holder)) {
+                serial = serialOf(item.get()); // A write whose outcome was unknown has been stored.
+            } else {
+                finish();
+            }
+        }
+    }
+
+    private void finish() {
+        isDone = true;
+        if (delivery != null) {
+            delivery.close();
+        }
+        whenDone.run();
+    }
+
+    private TriggerTable.ItemKey key() {
+        return MappingStore.key(mapping().accountId(), mapping().uuid());
+    }
+
+    private static String holderOf(Item item) {
+        return item.get("holder") instanceof AttributeValue.S(String holder) ? holder : "";
+    }
+
+    private static long serialOf(Item item) {
+        return item.get("serial") == null ? 0 : TriggerTable.number(item, "serial");
+    }
+}

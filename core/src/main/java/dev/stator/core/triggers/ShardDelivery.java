@@ -1,0 +1,265 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.consumer.Cursor;
+import dev.stator.core.consumer.ShardReader;
+import dev.stator.core.consumer.ShardReader.Page;
+import dev.stator.core.consumer.ShardReader.Read;
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.streams.GetRecordsRequest;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyHash;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads a shard for its lanes. At the end of the shard a read waits for one record, and takes no
+ * memory meanwhile. Only where records are known to be does it reserve memory and read a page.
+ */
+final class ShardDelivery {
+    /** Lets records gather after a short page, so that a busy shard is read in larger ones. */
+    private static final long SHORT_PAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The least time from one fruitless read to the next. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A page of this size may have been ended by a bound of bytes. */
+    private static final long LARGE_PAGE_BYTES = 64 << 10;
+
+    private static final long RESERVATION_BYTES_MAX = 2 << 20;
+
+    /** About what a record takes in an event besides its keys and images. */
+    private static final long RECORD_FRAME_BYTES = 640;
+
+    /** So many reads must fail in a row before the mapping's last result tells of it. */
+    private static final int FAILURES_MIN = 2;
+
+    private final Delivery delivery;
+    private final ShardReader reader;
+    private Cursor cursor;
+    private List<Lane> lanes = List.of();
+
+    /**
+     * Where the lanes stop. If their number is to change, they all stop at the most advanced one's
+     * position, so that no record is repeated.
+     */
+    private long untilLsn;
+
+    /** The highest position that a read has reached, and whether its page was full. */
+    private long headLsn;
+
+    private boolean hasMore;
+    private long recordBytes = RECORD_FRAME_BYTES;
+    private boolean isReading;
+    private boolean isWaiting;
+    private boolean isPaused;
+    private boolean isClosed;
+    private int failures;
+
+    /** Since when the shard could not be read, for failures or for lack of memory. */
+    private long unreadSinceMillis = Long.MAX_VALUE;
+
+    ShardDelivery(Delivery delivery, Cursor cursor, ShardReader reader) {
+        this.delivery = delivery;
+        this.cursor = cursor;
+        this.reader = reader;
+        this.headLsn = cursor.lowestLsn();
+        divide(cursor.lsns());
+    }
+
+    private void divide(List<Long> lsns) {
+        int wanted = delivery.mapping().settings().parallelizationFactor();
+        List<Long> starts = lsns.size() == 1 ? Collections.nCopies(wanted, lsns.getFirst()) : lsns;
+        untilLsn = starts.size() == wanted ? Cursor.END : Collections.max(starts);
+        lanes = starts.stream().map(lsn -> new Lane(delivery, this, lsn)).toList();
+    }
+
+    String id() {
+        return cursor.shardId();
+    }
+
+    long untilLsn() {
+        return untilLsn;
+    }
+
+    boolean hasRecordsAfter(long lsn) {
+        return lsn < headLsn || hasMore;
+    }
+
+    long oldestMillis() {
+        return lanes.stream().mapToLong(Lane::oldestMillis).reduce(unreadSinceMillis, Math::min);
+    }
+
+    void dropQueues() {
+        lanes.forEach(Lane::dropQueue);
+    }
+
+    /** Reads and starts nothing more. Batches that are under way still advance the cursor. */
+    void close() {
+        isClosed = true;
+        dropQueues();
+        lanes.forEach(delivery::solved);
+        delivery.solved(this);
+    }
+
+    /** Runs the task later, and then does what has become possible. */
+    void after(long nanos, Runnable task) {
+        delivery.port()
+                .after(
+                        nanos,
+                        () -> {
+                            task.run();
+                            advance();
+                        });
+    }
+
+    void advance() {
+        Cursor now = new Cursor(id(), lanes.stream().map(Lane::doneLsn).toList());
+        if (!now.equals(cursor)) {
+            cursor = now;
+            delivery.moved(this, now);
+        }
+        if (isClosed) {
+            return;
+        }
+        if (now.lowestLsn() >= untilLsn) {
+            lanes.forEach(delivery::solved);
+            divide(now.lsns());
+        }
+        lanes.forEach(Lane::advance);
+        read();
+    }
+
+    /** Starts a read if a lane wants records. */
+    void read() {
+        long afterLsn = Cursor.END;
+        for (Lane lane : lanes) {
+            afterLsn = lane.wantsRecords() ? Math.min(afterLsn, lane.readLsn()) : afterLsn;
+        }
+        if (afterLsn == Cursor.END || isClosed || isPaused || isReading) {
+            delivery.needsNoMemory(this);
+        } else if (hasRecordsAfter(afterLsn)) {
+            readPage(afterLsn);
+        } else {
+            delivery.needsNoMemory(this);
+            if (!isWaiting) {
+                isWaiting = true;
+                send(new Read(afterLsn, 1, true), 0);
+            }
+        }
+    }
+
+    private void readPage(long afterLsn) {
+        long wanted = (long) lanes.getFirst().targetRecords() * lanes.size();
+        long fitting = failures > 0 ? 1 : RESERVATION_BYTES_MAX / recordBytes;
+        int most = Math.clamp(Math.min(wanted, fitting), 1, GetRecordsRequest.MAX_LIMIT);
+        int limit = delivery.reserve(this, most, recordBytes);
+        if (limit == 0) {
+            noteUnread();
+        } else {
+            isReading = true;
+            send(new Read(afterLsn, limit, false), limit * recordBytes);
+        }
+    }
+
+    private void send(Read read, long reservedBytes) {
+        long sentNanos = delivery.port().nowNanos();
+        Consumer<LongSupplier> answered =
+                takeAnswer -> {
+                    isWaiting &= !read.waits();
+                    isReading &= read.waits();
+                    delivery.memory().release(reservedBytes);
+                    if (!isClosed) {
+                        pause(takeAnswer.getAsLong());
+                        advance();
+                    }
+                    delivery.memoryReleased();
+                };
+        reader.read(
+                read,
+                page -> answered.accept(() -> take(read, page, sentNanos)),
+                error -> answered.accept(() -> failed(error)));
+    }
+
+    /** Returns the pause until the next read. */
+    private long take(Read read, Page page, long sentNanos) {
+        failures = 0;
+        unreadSinceMillis = Long.MAX_VALUE;
+        delivery.solved(this);
+        List<StreamRecord> records = page.records();
+        long bytes = records.stream().mapToLong(record -> record.change().sizeBytes()).sum();
+        boolean isFull = records.size() == read.limit() || bytes >= LARGE_PAGE_BYTES;
+        if (page.toLsn() >= headLsn) {
+            headLsn = page.toLsn();
+            hasMore = isFull;
+        }
+        if (!records.isEmpty()) {
+            recordBytes = bytes / records.size() + RECORD_FRAME_BYTES;
+        }
+        distribute(read.afterLsn(), page);
+        if (page.toLsn() == read.afterLsn() && (read.waits() || hasRecordsAfter(page.toLsn()))) {
+            return POLL_NANOS - (delivery.port().nowNanos() - sentNanos);
+        }
+        return hasRecordsAfter(page.toLsn()) ? 0 : SHORT_PAGE_PAUSE_NANOS;
+    }
+
+    private void distribute(long afterLsn, Page page) {
+        List<Lane> taking = lanes.stream().filter(lane -> lane.takesPage(afterLsn)).toList();
+        long toLsn = Math.min(page.toLsn(), untilLsn);
+        long losers = taking.stream().filter(lane -> lane.readLsn() < page.toLsn()).count();
+        if (page.trimmed() > 0 && losers > 0) {
+            delivery.trimmed(id(), Math.ceilDiv(page.trimmed() * losers, lanes.size()));
+        }
+        for (StreamRecord record : page.records()) {
+            long lsn = ShardReader.lsnOf(record);
+            Lane lane = laneOf(record);
+            if (lsn > toLsn || lsn <= lane.readLsn() || !taking.contains(lane)) {
+                continue;
+            }
+            Optional<Bytes> encoded = delivery.encode(record);
+            if (encoded.isPresent() && !lane.offer(lsn, record.change(), encoded.get())) {
+                recordBytes = (long) encoded.get().size() + Lane.RECORD_OVERHEAD_BYTES;
+                toLsn = lsn - 1;
+            }
+        }
+        for (Lane lane : taking) {
+            lane.readTo(toLsn);
+        }
+    }
+
+    /** Saved cursors depend on this function. */
+    private Lane laneOf(StreamRecord record) {
+        if (lanes.size() == 1) {
+            return lanes.getFirst();
+        }
+        Item keys = record.change().images().keys();
+        Bytes hash = KeyHash.of(List.copyOf(keys.attributes().values()));
+        return lanes.get(Math.floorMod(new BinaryReader(hash).readFixed32(), lanes.size()));
+    }
+
+    /** Returns the pause until the next read. */
+    private long failed(ApiError error) {
+        noteUnread();
+        if (++failures >= FAILURES_MIN) {
+            delivery.unreadable(this, error);
+        }
+        return POLL_NANOS * Math.min(failures, 8);
+    }
+
+    private void noteUnread() {
+        unreadSinceMillis = Math.min(unreadSinceMillis, delivery.port().wallMillis());
+    }
+
+    private void pause(long nanos) {
+        if (nanos > 0 && !isPaused) {
+            isPaused = true;
+            after(nanos, () -> isPaused = false);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package dev.stator.core.triggers;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** What has become of a mapping's records. It is saved together with the cursors. */
+final class Totals {
+    private static final long TRIM_ALARM_MILLIS = TimeUnit.HOURS.toMillis(24);
+
+    long delivered;
+    long givenUp;
+    long invocations;
+    long errors;
+
+    /** What came of the last invocation, as the API's LastProcessingResult. */
+    String outcome = MappingProgress.NONE.lastResult();
+
+    private long trimmed;
+    private long trimmedAtMillis;
+    private long trimmedInRevision;
+
+    Totals(MappingProgress progress) {
+        delivered = progress.delivered();
+        givenUp = progress.givenUp();
+        trimmed = progress.trimmed();
+    }
+
+    void addTrimmed(long records, Mapping mapping, long nowMillis) {
+        trimmed += records;
+        trimmedAtMillis = nowMillis;
+        trimmedInRevision = mapping.revision();
+    }
+
+    MappingProgress progress(long revision, String result, Optional<String> stopReason) {
+        return new MappingProgress(revision, result, stopReason, delivered, givenUp, trimmed);
+    }
+
+    MappingStatus status(Mapping mapping, long oldestAgeMillis, long nowMillis) {
+        boolean isAlarmDue =
+                trimmedInRevision == mapping.revision()
+                        && nowMillis - trimmedAtMillis < TRIM_ALARM_MILLIS;
+        return new MappingStatus(
+                mapping, oldestAgeMillis, invocations, errors, givenUp, trimmed, isAlarmDue);
+    }
+
+    /** Writes what {@link #progress} lacks. */
+    void write(BinaryWriter writer) {
+        writer.writeVarint(invocations);
+        writer.writeVarint(errors);
+        writer.writeString(outcome);
+        writer.writeZigzag(trimmedAtMillis);
+        writer.writeVarint(trimmedInRevision);
+    }
+
+    void read(BinaryReader reader) {
+        invocations = reader.readVarint();
+        errors = reader.readVarint();
+        outcome = reader.readString();
+        trimmedAtMillis = reader.readZigzag();
+        trimmedInRevision = reader.readVarint();
+    }
+}

@@ -1,0 +1,189 @@
+package dev.stator.core.triggers;
+
+import dev.stator.core.wire.FeatureLevel;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the records of streams to functions. A process with a router has one, owned by one
+ * thread. It needs no ticks, and stays idle below the feature level of triggers.
+ *
+ * <p>It runs the mappings of the functions whose {@linkplain Leases lease} it holds. Once a second
+ * it looks for changed mappings, sends its heartbeat, and saves the cursors that have moved.
+ */
+public final class TriggerConsumer {
+    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ConsumerContext context;
+    private final MappingWatch watch;
+    private final Leases leases;
+    private final SortedMap<String, MappingRun> runs = new TreeMap<>();
+    private final SortedMap<String, Turns> turns = new TreeMap<>();
+
+    /** The concurrency of the functions that have mappings; zero if one is not known here. */
+    private final SortedMap<String, Integer> concurrencies = new TreeMap<>();
+
+    private boolean isInRound;
+    private boolean needsRound;
+
+    /** Null until it is told to stop. */
+    private @Nullable Runnable stopped;
+
+    private boolean hasStopped;
+
+    /**
+     * @param runId differs for each run of each process, such as a random UUID
+     * @param memoryBytes bounds the encoded records that wait or are being delivered. One mapping
+     *     takes three eighths at most, so events of 6 MB need 16 MiB
+     */
+    public TriggerConsumer(
+            ConsumerPort port,
+            RequestPort requests,
+            FunctionPort functions,
+            String runId,
+            long memoryBytes) {
+        context = new ConsumerContext(port, requests, functions, new DeliveryMemory(memoryBytes));
+        TriggerTable table = new TriggerTable(requests);
+        watch = new MappingWatch(port, new MappingStore(table), this::changed);
+        leases = new Leases(port, table, runId);
+    }
+
+    public void start() {
+        tick();
+    }
+
+    /** Looks for changed mappings now, rather than within a second. */
+    public void look() {
+        if (stopped == null && context.port().featureLevel() >= FeatureLevel.TRIGGERS) {
+            watch.look();
+        }
+    }
+
+    /**
+     * Awaits the running invocations, saves the cursors and gives up the leases. The ports must
+     * work until {@code stopped} is called. The caller bounds its wait: an invocation may take 15
+     * minutes, and a cluster without a quorum saves nothing.
+     */
+    public void stop(Runnable stopped) {
+        this.stopped = stopped;
+        changed();
+    }
+
+    /** Returns the mappings that this process runs. */
+    public List<MappingStatus> status() {
+        return runs.values().stream().flatMap(run -> run.status().stream()).toList();
+    }
+
+    /** Returns how much of the memory is in use. */
+    public long heldBytes() {
+        return context.memory().heldBytes();
+    }
+
+    private void tick() {
+        if (hasStopped) {
+            return;
+        }
+        context.port().after(TICK_NANOS, this::tick);
+        look();
+        List.copyOf(runs.values()).forEach(MappingRun::tick);
+        startRound();
+    }
+
+    private void changed() {
+        assign();
+        startRound();
+    }
+
+    private void startRound() {
+        needsRound = isInRound;
+        if (isInRound || hasStopped) {
+            return;
+        }
+        isInRound = true;
+        leases.round(
+                this::wantedLeases,
+                () -> {
+                    isInRound = false;
+                    assign();
+                    if (stopped != null && runs.isEmpty() && leases.id().isEmpty()) {
+                        hasStopped = true;
+                        stopped.run();
+                    } else if (needsRound) {
+                        startRound();
+                    }
+                });
+    }
+
+    /** A lease is kept until the function's last call has ended and its cursors are saved. */
+    private Map<String, Boolean> wantedLeases() {
+        Map<String, Boolean> wanted = new TreeMap<>();
+        concurrencies.forEach((function, calls) -> wanted.put(function, calls > 0));
+        for (MappingRun run : runs.values()) {
+            boolean knows = context.concurrency(run.mapping()) > 0;
+            wanted.merge(functionOf(run.mapping()), knows, Boolean::logicalOr);
+        }
+        turns.entrySet()
+                .removeIf(each -> each.getValue().isIdle() && !wanted.containsKey(each.getKey()));
+        turns.forEach(
+                (function, calls) -> wanted.merge(function, !calls.isIdle(), Boolean::logicalOr));
+        return wanted;
+    }
+
+    /** Makes the runs match the mappings and the leases. */
+    private void assign() {
+        Map<String, StoredMapping> mappings = stopped == null ? watch.mappings() : Map.of();
+        concurrencies.clear();
+        for (StoredMapping stored : mappings.values()) {
+            Mapping mapping = stored.mapping();
+            concurrencies.merge(functionOf(mapping), context.concurrency(mapping), Math::max);
+        }
+        for (MappingRun run : List.copyOf(runs.values())) {
+            StoredMapping latest = mappings.get(run.mapping().uuid());
+            String function = functionOf(run.mapping());
+            if (latest != null
+                    && functionOf(latest.mapping()).equals(function)
+                    && leases.holds(function)
+                    && leases.id().equals(run.holder())) {
+                run.follow(latest);
+            } else {
+                run.leave();
+            }
+        }
+        mappings.forEach((uuid, stored) -> {
+            if (!runs.containsKey(uuid) && leases.holds(functionOf(stored.mapping()))) {
+                begin(stored);
+            }
+        });
+        context.memory().divideAmong(runs.size());
+        turns.values().forEach(Turns::grant);
+    }
+
+    private void begin(StoredMapping stored) {
+        String uuid = stored.mapping().uuid();
+        Turns calls =
+                turns.computeIfAbsent(
+                        functionOf(stored.mapping()), name -> new Turns(() -> callsMax(name)));
+        MappingRun run = new MappingRun(context, stored, leases.id(), calls, () -> ended(uuid));
+        runs.put(uuid, run);
+        run.follow(stored);
+    }
+
+    private int callsMax(String function) {
+        return leases.mayInvoke(function) ? concurrencies.getOrDefault(function, 0) : 0;
+    }
+
+    private void ended(String uuid) {
+        runs.remove(uuid);
+        if (stopped != null) {
+            context.port().after(0, this::startRound);
+        }
+    }
+
+    private static String functionOf(Mapping mapping) {
+        return mapping.settings().functionName();
+    }
+}

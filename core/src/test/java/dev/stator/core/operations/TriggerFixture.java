@@ -1,0 +1,341 @@
+package dev.stator.core.operations;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.core.agenda.Agenda;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.CreateTableResponse;
+import dev.stator.core.operations.api.StreamSpecification;
+import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.triggers.ConsumerPort;
+import dev.stator.core.triggers.FunctionPort;
+import dev.stator.core.triggers.FunctionPort.FailedBatch;
+import dev.stator.core.triggers.FunctionPort.Invocation;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.Mapping.StartingPosition;
+import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.triggers.MappingStore;
+import dev.stator.core.triggers.RequestPort;
+import dev.stator.core.triggers.StoredMapping;
+import dev.stator.core.triggers.TriggerConsumer;
+import dev.stator.core.triggers.TriggerTable;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.StreamName;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.StreamViewType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Stream consumers on a cluster in memory, in simulated time. Each write has a number, and an event
+ * is the list of its records' numbers.
+ */
+abstract class TriggerFixture {
+    static final String TABLE = "streamed";
+    static final String FUNCTION = "function";
+    static final Invocation SUCCESS = new Invocation.Succeeded();
+    static final Invocation FAILURE = new Invocation.Failed("thrown");
+
+    private static final long MILLI = 1_000_000;
+
+    final FakeCluster cluster = new FakeCluster();
+    final List<Event> events = new ArrayList<>();
+    final List<FailedBatch> bucket = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+    Function<Event, Invocation> function = _ -> SUCCESS;
+    Function<Event, Long> callMillis = _ -> 5L;
+    Optional<String> bucketFailure = Optional.empty();
+    int concurrency = 1;
+    int recordBytes = 100;
+    long memoryBytes = 32 << 20;
+    int featureLevel = FeatureLevel.TRIGGERS;
+
+    /** The requests of all consumers. */
+    final List<ApiRequest> requests = new ArrayList<>();
+
+    private final Agenda agenda = new Agenda();
+    private final TriggerTable table =
+            new TriggerTable((_, request, answered, failed) -> runNow(request, answered, failed));
+    private final MappingStore store = new MappingStore(table);
+    private final Map<Integer, String> sequenceNumbers = new TreeMap<>();
+    private int writes;
+    private int starts;
+
+    record Event(Mapping mapping, List<Integer> numbers, Host host) {}
+
+    /** The settings of a mapping, which begin as Lambda's defaults. */
+    static final class Settings {
+        String function = FUNCTION;
+        boolean isEnabled = true;
+        int batchSize = 100;
+        int windowSeconds;
+        int lanes = 1;
+        int ageSeconds = MappingSettings.UNLIMITED;
+        int retries = MappingSettings.UNLIMITED;
+        boolean bisects;
+        boolean passesOddOnly;
+        StartingPosition start = StartingPosition.TRIM_HORIZON;
+
+        MappingSettings build() {
+            return new MappingSettings(
+                    function,
+                    isEnabled,
+                    batchSize,
+                    windowSeconds,
+                    lanes,
+                    ageSeconds,
+                    retries,
+                    bisects,
+                    true,
+                    passesOddOnly ? List.of("odd") : List.of(),
+                    Optional.of("bucket"));
+        }
+    }
+
+    final Settings settings = new Settings();
+
+    /** A process with a consumer. */
+    final class Host implements ConsumerPort, RequestPort, FunctionPort {
+        final TriggerConsumer consumer =
+                new TriggerConsumer(this, this, this, "run" + ++starts, memoryBytes);
+        boolean isAlive = true;
+        boolean isCutOff;
+        boolean knowsFunctions = true;
+
+        void stop() {
+            consumer.stop(() -> isAlive = false);
+        }
+
+        @Override
+        public long nowNanos() {
+            return agenda.nowNanos();
+        }
+
+        @Override
+        public long wallMillis() {
+            return cluster.nowMillis;
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            agenda.after(
+                    delayNanos,
+                    () -> {
+                        if (isAlive) {
+                            task.run();
+                        }
+                    });
+        }
+
+        @Override
+        public RequestPort requestsIn(String region) {
+            return this;
+        }
+
+        @Override
+        public int featureLevel() {
+            return featureLevel;
+        }
+
+        @Override
+        public void warn(String message) {
+            warnings.add(message);
+        }
+
+        @Override
+        public void run(
+                String accountId,
+                ApiRequest request,
+                Consumer<ApiResponse> answered,
+                Consumer<ApiError> failed) {
+            requests.add(request);
+            if (isCutOff) {
+                after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+            } else {
+                after(MILLI, () -> runNow(request, answered, failed));
+            }
+        }
+
+        @Override
+        public OptionalInt concurrency(String accountId, String functionName) {
+            return knowsFunctions ? OptionalInt.of(concurrency) : OptionalInt.empty();
+        }
+
+        @Override
+        public Encoder encoder(Mapping mapping) {
+            return record -> {
+                Item item = record.change().images().newImage().orElseThrow();
+                int number = Integer.parseInt(TriggerTable.text(item, "number"));
+                sequenceNumbers.put(number, record.change().sequenceNumber());
+                String text = number + " ".repeat(recordBytes);
+                return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, recordBytes))
+                        .filter(_ ->
+                                number % 2 == 1 || mapping.settings().filterPatterns().isEmpty());
+            };
+        }
+
+        @Override
+        public void invoke(Mapping mapping, List<Bytes> records, Consumer<Invocation> then) {
+            Event event = new Event(mapping, numbersOf(records), this);
+            events.add(event);
+            Invocation outcome = function.apply(event);
+            after(callMillis.apply(event) * MILLI, () -> then.accept(outcome));
+        }
+
+        @Override
+        public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
+            Optional<String> failure = bucketFailure;
+            if (failure.isEmpty()) {
+                bucket.add(batch);
+            }
+            after(MILLI, () -> then.accept(failure));
+        }
+    }
+
+    private void runNow(
+            ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
+        switch (cluster.end(request)) {
+            case FakeCluster.Ending.Answer(ApiResponse response) -> answered.accept(response);
+            case FakeCluster.Ending.Failure(ApiError error) -> failed.accept(error);
+        }
+    }
+
+    static List<Integer> numbersOf(List<Bytes> records) {
+        return records.stream()
+                .map(record -> Integer.valueOf(new String(record.unsafeArray(), UTF_8).strip()))
+                .toList();
+    }
+
+    Host start() {
+        Host host = new Host();
+        host.consumer.start();
+        return host;
+    }
+
+    void pass(double seconds) {
+        long endNanos = agenda.nowNanos() + Math.round(seconds * 1e9);
+        while (agenda.nowNanos() < endNanos) {
+            long before = agenda.nowNanos();
+            agenda.begin(before + Math.min(agenda.idleNanos(before), endNanos - before));
+            long millis = agenda.nowNanos() / MILLI - before / MILLI;
+            cluster.nowMillis += millis;
+            cluster.streams.pass(millis);
+            agenda.finish();
+        }
+    }
+
+    void createTable(int partitions) {
+        cluster.partitionsPerTable = partitions;
+        StreamSpecification stream =
+                new StreamSpecification(true, Optional.of(StreamViewType.NEW_IMAGE));
+        cluster.run(
+                Requests.createTable(TABLE, "a:S")
+                        .keySchema(Requests.schema("a"))
+                        .options(
+                                new TableOptions(
+                                        Optional.of(stream),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty()))
+                        .build(),
+                CreateTableResponse.class);
+        cluster.partitionsPerTable = 1;
+    }
+
+    /** Writes so many items, each with a key of its own. */
+    void put(int count) {
+        for (int i = 0; i < count; i++) {
+            put("k" + writes);
+        }
+    }
+
+    void put(String key) {
+        cluster.end(Requests.put(TABLE, TestItems.item("a", key, "number", "" + ++writes)));
+    }
+
+    void rollOver() {
+        cluster.streams.endShards(TABLE);
+        cluster.streams.noteShards(TABLE);
+    }
+
+    /** Creates a mapping with the current settings. */
+    void create(String uuid) {
+        table.create(() -> {}, _ -> {});
+        String label =
+                Objects.requireNonNull(cluster.descriptor(TABLE).settings().stream()).label();
+        Mapping mapping =
+                new Mapping(
+                        uuid,
+                        FakeCluster.ACCOUNT,
+                        FakeCluster.REGION,
+                        new StreamName(TABLE, label),
+                        settings.start,
+                        settings.build(),
+                        1);
+        save(Optional.empty(), StoredMapping.created(mapping, new TreeMap<>(), 0));
+    }
+
+    /** Gives a mapping the current settings. */
+    void update(String uuid, StoredMapping.State state) {
+        StoredMapping before = find(uuid).orElseThrow();
+        save(Optional.of(before), before.revised(settings.build(), state, 0));
+    }
+
+    private void save(Optional<StoredMapping> before, StoredMapping after) {
+        store.save(
+                before,
+                after,
+                outcome -> {
+                    if (!(outcome instanceof MappingStore.Outcome.Saved)) {
+                        throw new AssertionError(outcome);
+                    }
+                },
+                TriggerFixture::unexpected);
+    }
+
+    Optional<StoredMapping> find(String uuid) {
+        List<StoredMapping> found = new ArrayList<>();
+        store.get(
+                FakeCluster.ACCOUNT,
+                uuid,
+                it -> it.ifPresent(found::add),
+                TriggerFixture::unexpected);
+        return found.stream().findFirst();
+    }
+
+    private static void unexpected(ApiError error) {
+        throw new AssertionError(error);
+    }
+
+    Invocation failed(Integer... numbers) {
+        return new Invocation.ItemsFailed(
+                Stream.of(numbers).map(it -> sequenceNumbers.getOrDefault(it, "unknown")).toList());
+    }
+
+    List<List<Integer>> batches() {
+        return events.stream().map(Event::numbers).toList();
+    }
+
+    List<Integer> received() {
+        return batches().stream().flatMap(List::stream).toList();
+    }
+
+    List<Integer> givenUp() {
+        return bucket.stream().flatMap(batch -> numbersOf(batch.records()).stream()).toList();
+    }
+
+    static List<Integer> range(int first, int last) {
+        return IntStream.rangeClosed(first, last).boxed().toList();
+    }
+}
