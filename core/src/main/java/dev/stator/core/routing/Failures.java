@@ -29,7 +29,7 @@ final class Failures {
     static final ApiError TRANSACTION_OUTCOME_UNKNOWN =
             new ApiError.InternalServerError(
                     "The outcome of the transaction is not known: it may have been done, or may"
-                            + " still be done, then as a whole.");
+                            + " still be done. It is all or nothing.");
 
     private Failures() {}
 

@@ -43,7 +43,7 @@ final class WriteCoordinator {
     private static final ApiError OUTCOME_UNKNOWN =
             new ApiError.InternalServerError(
                     "The outcome of the transaction is not known: it may have been done, or may"
-                            + " still be done, then as a whole.");
+                            + " still be done. It is all or nothing.");
     private static final ApiError CLOCKS_DIFFER =
             new ApiError.ServiceUnavailable(
                     "The wall clock of this node is more than 10 s off that of a partition's leader. Nothing was done; correct the clock, or ask another node.");

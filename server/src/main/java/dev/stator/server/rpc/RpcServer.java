@@ -441,7 +441,7 @@ public final class RpcServer implements AutoCloseable {
                     return () -> accept(ctx, messages, own);
                 }
                 String reason =
-                        "other nodes know runs of node %s that are not in its directory"
+                        "node %s has an old copy of its directory: other nodes know of later starts"
                                 .formatted(from);
                 return () -> refuse(ctx, Frames.FORGETFUL, from, reason);
             } catch (IOException e) {

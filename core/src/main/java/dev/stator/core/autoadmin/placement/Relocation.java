@@ -333,7 +333,7 @@ public final class Relocation {
                                         .map(_ ->
                                                 new Succession.Step(
                                                         present,
-                                                        "the members stay: a node that was to be one is down, drained or full")));
+                                                        "no replica is moved: the node chosen for it is down, drained or full")));
         if (step.isEmpty()) {
             present.stream().filter(Member::votes).map(Member::node).forEach(this::noteUnreplaced);
         }
@@ -359,7 +359,7 @@ public final class Relocation {
         if (presence.isAbsent(node) && unreplaced.add(node)) {
             context.journal()
                     .note(
-                            "no node can stand in for node '%s': its partitions continue with one replica less"
+                            "no free node can replace node '%s': its partitions continue with one replica less"
                                     .formatted(presence.name(node)));
         } else if (!presence.isAway(node) && presence.isGivenUp(node) && stranded.add(node)) {
             context.journal()

@@ -195,7 +195,7 @@ class RelocationTest {
         world.changesMembers = true;
         world.run(10_000);
         assertThat(replicasOn(NODE_D)).isZero();
-        assertThat(events()).contains("4 partitions: the members stay");
+        assertThat(events()).contains("4 partitions: no replica is moved");
     }
 
     @Test
@@ -424,7 +424,7 @@ class RelocationTest {
         world.run(40_000);
         assertThat(events())
                 .containsOnlyOnce("node '%s' is down".formatted(NODE_C))
-                .containsOnlyOnce("no node can stand in for node '%s'".formatted(NODE_C));
+                .containsOnlyOnce("no free node can replace node '%s'".formatted(NODE_C));
     }
 
     @ParameterizedTest

@@ -326,7 +326,7 @@ final class EpochChecker implements AutoCloseable {
             if (cause == null) {
                 absentPins.add(pin);
             }
-            pins.put(pin, cause == null ? here + " does not have its moment" : cause);
+            pins.put(pin, cause == null ? here + " lacks that point in time" : cause);
         }
         var manifest =
                 new ArchiveStatus.Manifest(
