@@ -125,6 +125,24 @@ class CommandLineClientsTest {
     }
 
     @Test
+    void theAwsCliReachesLambdasCalls() throws Exception {
+        Installed.require(
+                Installed.works(directory, "aws", "--version"), "the AWS CLI is not installed");
+        String endpoint = stator.endpoint().toString();
+
+        Installed.Result result =
+                run(
+                        List.of(
+                                "aws",
+                                "lambda",
+                                "--endpoint-url",
+                                endpoint,
+                                "list-event-source-mappings"));
+
+        assertThat(result.output()).contains("\"EventSourceMappings\": []");
+    }
+
+    @Test
     void boto3RunsItsScript() throws Exception {
         String python = Installed.pythonWithBoto3(directory);
         Path script = directory.resolve("boto3_client.py");

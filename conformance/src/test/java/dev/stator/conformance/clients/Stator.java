@@ -55,11 +55,16 @@ final class Stator implements AutoCloseable {
 
     static Stator start(Path directory, Settings settings)
             throws StartException, InterruptedException {
+        return start(directory, ClientAccess.OPEN, settings);
+    }
+
+    static Stator start(Path directory, ClientAccess access, Settings settings)
+            throws StartException, InterruptedException {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.Directory(directory),
-                        ClientAccess.OPEN,
+                        access,
                         settings.with(Setting.METRICS, "0"));
         return new Stator(new ClusterLauncher().start(config));
     }

@@ -25,6 +25,8 @@ class RequestFuzzTest {
                     "{'TableName':'abc','Item':{'a':{'S':'x\\u00e9\\ud83d\\ude00'},'n':{'N':'-1.5e3'},'b':{'B':'AAH/'},"
                             + "'l':{'L':[{'BOOL':true},{'NULL':true}]},'m':{'M':{'k':{'SS':['a','b']}}},'ns':{'NS':['1','2']}},"
                             + "'Expected':{'e':{'Exists':false}},'ReturnValues':'ALL_OLD'}",
+                    "{'EventSourceArn':'s','FunctionName':'f','StartingPosition':'LATEST','BatchSize':5,'Enabled':true,'Tags':{'k':'v'},"
+                            + "'FilterCriteria':{'Filters':[{'Pattern':'{}'}]},'DestinationConfig':{'OnFailure':{'Destination':'d'}}}",
                     "{'TableName':'abc','Key':{'a':{'S':'x'}},'AttributeUpdates':{'b':{'Action':'ADD','Value':{'N':'1'}}}}",
                     "{'TableName':'abc','Limit':5,'KeyConditions':{'k':{'ComparisonOperator':'EQ','AttributeValueList':"
                             + "[{'S':'x'}]}},'ExpressionAttributeValues':{':v':{'BS':['AA==']}},'ScanIndexForward':true}",

@@ -1,0 +1,410 @@
+package dev.stator.core.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.operations.api.CreateTableResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.StreamSpecification;
+import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.mappings.MappingRequest;
+import dev.stator.core.operations.mappings.SettingsChange;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.MappingProgress;
+import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.triggers.MappingStore;
+import dev.stator.core.triggers.StoredMapping;
+import dev.stator.core.triggers.StoredMapping.State;
+import dev.stator.core.triggers.TriggerTable;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.StreamViewType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Lambda's calls, and what a consumer sees of them in the store. */
+class MappingOperationsTest {
+    private static final String LAMBDA = "arn:aws:lambda:eu-stator-1:123456789012:";
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final TriggerTable table =
+            new TriggerTable((_, request, answered, failed) -> {
+                switch (cluster.end(request)) {
+                    case FakeCluster.Ending.Answer(var response) -> answered.accept(response);
+                    case FakeCluster.Ending.Failure(var error) -> failed.accept(error);
+                }
+            });
+    private final MappingStore store = new MappingStore(table);
+    private final List<ApiError> errors = new ArrayList<>();
+    private final String stream = streamOf("streamed");
+    private long created;
+
+    private String streamOf(String name) {
+        StreamSpecification keys =
+                new StreamSpecification(true, Optional.of(StreamViewType.KEYS_ONLY));
+        TableOptions options =
+                new TableOptions(
+                        Optional.of(keys), Optional.empty(), Optional.empty(), Optional.empty());
+        return cluster.run(
+                        Requests.createTable(name, "a:S")
+                                .keySchema(Requests.schema("a"))
+                                .options(options)
+                                .build(),
+                        CreateTableResponse.class)
+                .tableDescription()
+                .latestStreamArn()
+                .orElseThrow();
+    }
+
+    /** An empty text leaves its member out. */
+    private static SettingsChange change(
+            String function, String enabled, String pattern, String destination) {
+        return new SettingsChange(
+                given(function),
+                given(enabled).map(Boolean::valueOf),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                given(pattern).map(List::of),
+                given(destination));
+    }
+
+    private static Optional<String> given(String text) {
+        return Optional.of(text).filter(it -> !it.isEmpty());
+    }
+
+    private MappingRequest creation(String source, SettingsChange settings) {
+        return new MappingRequest.Create(
+                new UUID(0, ++created).toString(),
+                source,
+                Optional.of(Mapping.StartingPosition.LATEST),
+                settings,
+                List.of());
+    }
+
+    private MappingRequest creation(String function) {
+        return creation(stream, change(function, "", "", ""));
+    }
+
+    private StoredMapping run(MappingRequest request) {
+        return cluster.run(request, MappingRequest.Described.class).stored();
+    }
+
+    private String create(String function) {
+        return run(creation(function)).mapping().uuid();
+    }
+
+    private StoredMapping get(String uuid) {
+        return run(new MappingRequest.Get(uuid));
+    }
+
+    private static MappingRequest update(String uuid, String function, String enabled) {
+        return new MappingRequest.Update(uuid, change(function, enabled, "", ""));
+    }
+
+    private void apply(Mapping mapping, Optional<String> stopReason) {
+        MappingProgress progress =
+                new MappingProgress(mapping.revision(), "OK", stopReason, 3, 2, 1);
+        store.report(mapping, progress, () -> {}, errors::add);
+    }
+
+    private State applied(String uuid) {
+        apply(get(uuid).mapping(), Optional.empty());
+        return get(uuid).state();
+    }
+
+    private Mapping remove(String uuid) {
+        Mapping mapping = run(new MappingRequest.Delete(uuid)).mapping();
+        store.remove(mapping, () -> {}, errors::add);
+        return mapping;
+    }
+
+    private long changes() {
+        List<Long> count = new ArrayList<>();
+        store.changes(count::add, errors::add);
+        return count.getFirst();
+    }
+
+    /** Lets another client go first, just before the next transaction. */
+    private void overtake(MappingRequest request) {
+        cluster.beforeInternal =
+                operation -> {
+                    if (operation == Operation.TRANSACT_WRITE_ITEMS) {
+                        cluster.beforeInternal = _ -> {};
+                        cluster.end(request);
+                    }
+                };
+    }
+
+    @Test
+    void onlyAValidCreationAtItsFeatureLevelCreatesTheTable() {
+        assertThat(list("", "", "", 10).mappings()).isEmpty();
+        assertThat(cluster.refuse(new MappingRequest.Delete(new UUID(0, 0).toString())))
+                .isInstanceOf(ApiError.ResourceNotFound.class);
+        assertThat(changes()).isZero();
+        cluster.refuse(creation("unknown"));
+        cluster.featureLevel = FeatureLevel.TRIGGERS - 1;
+        assertThat(cluster.refuse(creation("f")).message()).contains("feature level 10");
+        assertThat(cluster.tables).containsOnlyKeys("streamed");
+
+        cluster.featureLevel = FeatureLevel.TRIGGERS;
+        create("f");
+
+        assertThat(cluster.tables).containsKey("triggers");
+    }
+
+    @Test
+    void aMappingIsReadAsItWasWritten() {
+        SettingsChange all =
+                new SettingsChange(
+                        Optional.of(LAMBDA + "function:f:live"),
+                        Optional.of(false),
+                        Optional.of(2),
+                        Optional.of(3),
+                        Optional.of(4),
+                        Optional.of(60),
+                        Optional.of(6),
+                        Optional.of(true),
+                        Optional.of(false),
+                        Optional.of(List.of("x", "y")),
+                        Optional.of("arn:aws:s3:::failed"));
+
+        StoredMapping made = run(creation(stream, all));
+
+        assertThat(get(made.mapping().uuid())).isEqualTo(made);
+        assertThat(made.mapping().settings())
+                .isEqualTo(
+                        new MappingSettings(
+                                "f:live",
+                                false,
+                                2,
+                                3,
+                                4,
+                                60,
+                                6,
+                                true,
+                                false,
+                                List.of("x", "y"),
+                                Optional.of("failed")));
+    }
+
+    @Test
+    void anItemOfAnotherFormatIsNotRead() {
+        String uuid = create("f");
+        table.write(
+                new TriggerTable.Write(
+                        MappingStore.key(FakeCluster.ACCOUNT, uuid),
+                        "SET #format = :two",
+                        "",
+                        Map.of(":two", TriggerTable.value(2))),
+                () -> {},
+                errors::add);
+
+        assertThatThrownBy(() -> get(uuid)).isInstanceOf(MalformedEncodingException.class);
+    }
+
+    @Test
+    void theStateTellsWhetherTheConsumerFollows() {
+        String uuid = create("f");
+        assertThat(get(uuid).state()).isEqualTo(State.CREATING);
+        assertThat(applied(uuid)).isEqualTo(State.ENABLED);
+        assertThat(run(update(uuid, "", "false")).state()).isEqualTo(State.DISABLING);
+        assertThat(applied(uuid)).isEqualTo(State.DISABLED);
+        assertThat(run(update(uuid, "", "true")).state()).isEqualTo(State.ENABLING);
+        assertThat(run(update(uuid, "g", "")).state()).isEqualTo(State.UPDATING);
+        assertThat(get(uuid).progress().delivered()).isEqualTo(3);
+        apply(get(uuid).mapping(), Optional.of("ended"));
+        assertThat(get(uuid).state()).isEqualTo(State.DISABLED);
+
+        assertThat(run(new MappingRequest.Delete(uuid)).state()).isEqualTo(State.DELETING);
+        assertThat(run(new MappingRequest.Delete(uuid)).state()).isEqualTo(State.DELETING);
+        assertThat(cluster.refuse(update(uuid, "", "true")))
+                .isInstanceOf(ApiError.ResourceInUse.class);
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void aLateConsumerNeitherTurnsBackNorRevivesNorRemovesAMapping() {
+        String uuid = create("f");
+        Mapping first = get(uuid).mapping();
+        run(update(uuid, "", "false"));
+        applied(uuid);
+
+        apply(first, Optional.empty());
+        store.remove(first, () -> {}, errors::add);
+        assertThat(get(uuid).state()).isEqualTo(State.DISABLED);
+        Mapping removed = remove(uuid);
+        apply(removed, Optional.empty());
+
+        assertThat(errors).hasSize(3);
+        assertThat(list("", "", "", 10).mappings()).isEmpty();
+    }
+
+    @Test
+    void theCountOfChangesRisesBeforeAndAfterAWrite() {
+        String uuid = create("f");
+        long before = changes();
+        List<Long> atTheWrite = new ArrayList<>();
+        cluster.beforeInternal =
+                operation -> {
+                    if (operation == Operation.TRANSACT_WRITE_ITEMS) {
+                        atTheWrite.add(changes());
+                    }
+                };
+
+        run(update(uuid, "", "false"));
+        applied(uuid);
+
+        assertThat(atTheWrite).containsExactly(before + 1);
+        assertThat(changes()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void aStreamAndAFunctionHaveOneMapping() {
+        String other = create("g");
+        overtake(creation("f"));
+        String first = new UUID(0, created).toString();
+
+        assertThat(cluster.refuse(creation("123456789012:function:f")))
+                .isInstanceOf(ApiError.DuplicateItem.class)
+                .matches(error -> error.message().endsWith(first));
+        assertThat(cluster.refuse(update(other, "f", "")))
+                .isInstanceOf(ApiError.DuplicateItem.class);
+
+        run(update(other, "h", ""));
+        create("g");
+        assertThat(cluster.refuse(creation("h"))).isInstanceOf(ApiError.DuplicateItem.class);
+        Mapping removed = remove(first);
+        create("f");
+        store.remove(removed, () -> {}, errors::add);
+        assertThat(cluster.refuse(creation("f"))).isInstanceOf(ApiError.DuplicateItem.class);
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void anAccountHasABound() {
+        List<String> uuids =
+                IntStream.range(1, MappingStore.MAPPINGS_PER_ACCOUNT_MAX)
+                        .mapToObj(number -> create("f" + number))
+                        .toList();
+        overtake(creation("last"));
+
+        assertThat(cluster.refuse(creation("more"))).isInstanceOf(ApiError.LimitExceeded.class);
+
+        remove(uuids.getFirst());
+        create("more");
+    }
+
+    @Test
+    void concurrentChangesAreBothKept() {
+        String uuid = create("f");
+        String arn = LAMBDA + "event-source-mapping:" + uuid;
+        overtake(update(uuid, "", "false"));
+        run(update(uuid, "g", ""));
+        applied(uuid);
+        overtake(new MappingRequest.TagResource(arn, List.of(new Tag("a", "1"), new Tag("b", ""))));
+
+        cluster.end(new MappingRequest.UntagResource(arn, List.of("a")));
+
+        assertThat(get(uuid).mapping().settings().functionName()).isEqualTo("g");
+        assertThat(get(uuid).state()).isEqualTo(State.DISABLED);
+        assertThat(get(uuid).tags()).isEqualTo(Map.of("b", ""));
+        List<Tag> fifty = IntStream.range(0, 50).mapToObj(i -> new Tag("k" + i, "")).toList();
+        assertThat(cluster.refuse(new MappingRequest.TagResource(arn, fifty)).message())
+                .contains("Number of Tags");
+    }
+
+    @Test
+    void aChangeThatAlwaysCollidesIsThrottled() {
+        String uuid = create("f");
+        cluster.beforeInternal =
+                operation -> {
+                    if (operation == Operation.TRANSACT_WRITE_ITEMS) {
+                        table.write(
+                                new TriggerTable.Write(
+                                        MappingStore.key(FakeCluster.ACCOUNT, uuid),
+                                        "ADD #version :one",
+                                        "",
+                                        Map.of(":one", TriggerTable.value(1))),
+                                () -> {},
+                                errors::add);
+                    }
+                };
+
+        assertThat(cluster.refuse(update(uuid, "g", ""))).isInstanceOf(ApiError.Throttling.class);
+    }
+
+    private MappingRequest.Listed list(String source, String function, String marker, int max) {
+        return cluster.run(
+                new MappingRequest.Listing(given(source), given(function), given(marker), max),
+                MappingRequest.Listed.class);
+    }
+
+    @Test
+    void aListGoesOnAfterItsMarkerAndPastPagesWithoutAMatch() {
+        String pattern = "p".repeat(300_000);
+        for (int i = 0; i < 5; i++) {
+            run(creation(stream, change("f" + i, "", pattern, "")));
+        }
+        String second = streamOf("second");
+        StoredMapping last = run(creation(second, change("f0", "", "", "")));
+
+        assertThat(list(second, "", "", 1))
+                .isEqualTo(new MappingRequest.Listed(List.of(last), Optional.empty()));
+        assertThat(list("", "f4", "", 9).mappings()).hasSize(1);
+        for (int max : List.of(1, 100)) {
+            List<StoredMapping> all = new ArrayList<>();
+            String marker = "";
+            do {
+                MappingRequest.Listed page = list("", "", marker, max);
+                all.addAll(page.mappings());
+                marker = page.nextMarker().orElse("");
+            } while (!marker.isEmpty());
+            assertThat(all).map(it -> it.mapping().uuid()).hasSize(6).doesNotHaveDuplicates();
+        }
+    }
+
+    /** S stands for the stream's ARN. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    S0 | f | '' | '' | Stream not found
+                    arn:aws:sqs:eu-stator-1:123456789012:q | f | '' | '' | the service sqs is not supported
+                    arn:aws:dynamodb:eu-stator-1:123456789012:table/abc | f | '' | '' | not the ARN of a table's stream
+                    arn:aws:dynamodb:eu-stator-1:999999999999:table/abc/stream/1 | f | '' | '' | Access is denied
+                    S | unknown | '' | '' | Function does not exist
+                    S | ../f | '' | '' | neither the name nor the ARN
+                    S | 999999999999:function:f | '' | '' | Access is denied
+                    S | arn:aws:lambda:us-west-2:123456789012:function:f | '' | '' | another region
+                    S | f | bad | '' | no pattern
+                    S | f | '' | arn:aws:s3:::other | do not give the bucket 'other'
+                    S | f | '' | arn:aws:s3:::failed/prefix | needs the ARN of a bucket
+                    S | f | '' | arn:aws:sns:eu-stator-1:123456789012:t | the service sns is not supported
+                    """)
+    void whatTheAccountCannotUseIsRefused(
+            String source, String function, String pattern, String destination, String message) {
+        SettingsChange settings = change(function, "", pattern, destination);
+
+        assertThat(cluster.refuse(creation(source.replace("S", stream), settings)).message())
+                .contains(message);
+        if (source.equals("S")) {
+            assertThat(cluster.refuse(new MappingRequest.Update(create("g"), settings)).message())
+                    .contains(message);
+        }
+    }
+}
