@@ -152,6 +152,11 @@ final class RequestRun extends BindingContext {
     }
 
     @Override
+    public long elapsedNanos() {
+        return core.nowNanos() - arrival.times().arrivedNanos();
+    }
+
+    @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
         checkLookup(tableName);
         Answer<Optional<TableDescriptor>> answer =

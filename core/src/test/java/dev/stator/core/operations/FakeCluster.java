@@ -261,6 +261,7 @@ final class FakeCluster {
         final Operation operation;
         final Deque<Runnable> questions = new ArrayDeque<>();
         @Nullable Ending ending;
+        long pausedNanos;
 
         Running(Operation operation) {
             this.operation = operation;
@@ -298,6 +299,11 @@ final class FakeCluster {
         @Override
         public boolean leadersCountIndexes() {
             return false;
+        }
+
+        @Override
+        public long elapsedNanos() {
+            return pausedNanos;
         }
 
         @Override
@@ -461,6 +467,7 @@ final class FakeCluster {
 
         @Override
         public void after(long nanos, Runnable then) {
+            pausedNanos += nanos;
             questions.add(then);
         }
 

@@ -69,6 +69,11 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
+    public long elapsedNanos() {
+        return batch.elapsedNanos();
+    }
+
+    @Override
     public int featureLevel() {
         return batch.featureLevel();
     }

@@ -69,6 +69,9 @@ public interface OperationContext {
     /** The wall clock at the arrival of the request, in milliseconds since 1970. */
     long arrivedAtMillis();
 
+    /** The time since the arrival of the request. */
+    long elapsedNanos();
+
     /**
      * Looks the table up in the routing metadata; empty where the account has no such table that
      * takes requests. It may lack its partitions.

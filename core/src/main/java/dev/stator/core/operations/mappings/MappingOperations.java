@@ -39,11 +39,11 @@ import java.util.function.UnaryOperator;
  * it a moment later, and the state tells when it has.
  */
 final class MappingOperations {
-    /** The pauses of a request add up to this at most, well within a router's deadline. */
-    private static final long PAUSES_MILLIS_MAX = 3_000;
+    /** No attempt begins later, so that the last one ends within a router's deadline. */
+    private static final long RETRY_MILLIS_MAX = 3_000;
 
     private static final long PAUSE_MILLIS_MIN = 5;
-    private static final long PAUSE_MILLIS_MAX = 400;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
 
     private static final List<Operation> STREAM_READS =
             List.of(Operation.DESCRIBE_STREAM, Operation.GET_SHARD_ITERATOR, Operation.GET_RECORDS);
@@ -66,7 +66,6 @@ final class MappingOperations {
     private final OperationContext context;
     private final TriggerTable table;
     private final MappingStore store;
-    private long pausedMillis;
 
     MappingOperations(OperationContext context) {
         this.context = context;
@@ -252,11 +251,11 @@ final class MappingOperations {
 
     /** Backs off exponentially. The jitter comes from the UUID, which is random. */
     private void pause(StoredMapping wanted, Runnable again, ApiError givenUp) {
-        long span = Math.clamp(pausedMillis, 4 * PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
-        int jitter = (pausedMillis + "/" + nowMillis() + wanted.mapping().uuid()).hashCode();
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(context.elapsedNanos());
+        long span = Math.clamp(elapsedMillis, 4 * PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+        int jitter = (context.elapsedNanos() + wanted.mapping().uuid()).hashCode();
         long millis = PAUSE_MILLIS_MIN + Math.floorMod(jitter, span);
-        pausedMillis += millis;
-        if (pausedMillis > PAUSES_MILLIS_MAX) {
+        if (elapsedMillis + millis > RETRY_MILLIS_MAX) {
             context.fail(givenUp);
         } else {
             context.after(TimeUnit.MILLISECONDS.toNanos(millis), again);
