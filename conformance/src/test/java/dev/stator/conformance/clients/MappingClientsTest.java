@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Settings;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,12 +18,16 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lambda's calls from boto3, at a server that checks signatures. */
+/**
+ * Lambda's calls from boto3, at a server that checks signatures. Its quotas would stop them if they
+ * held for the hidden table.
+ */
 class MappingClientsTest {
     private static final String CONFIGURATION =
             """
             credentials:
               - {accessKeyId: ada, secretAccessKey: secret, account: "111111111111"}
+              - {accessKeyId: olga, secretAccessKey: secret, account: "333333333333", operator: true}
               - {accessKeyId: bob, secretAccessKey: secret, account: "222222222222"}
             bucketStore: buckets
             buckets:
@@ -29,6 +37,21 @@ class MappingClientsTest {
             functions:
               - {name: of-bob, url: "URL", accounts: ["222222222222"]}
             """;
+
+    private static void throttleToOneUnit(Stator stator) throws Exception {
+        try (ClientLoop loop = new ClientLoop();
+                WaitingClient client =
+                        new WaitingClient(
+                                loop,
+                                new Endpoint("stator", stator.endpoint()),
+                                new Credentials("olga", "secret", "us-east-1", "dynamodb"))) {
+            client.ask(
+                    "StatorAdmin_20261221.ConfigureThrottling",
+                    """
+                    {"Mode":"provisioned","BurstSeconds":1,"TableReadUnits":1,"TableWriteUnits":1}\
+                    """);
+        }
+    }
 
     @Test
     void boto3ManagesTheMappingsOfItsAccount(@TempDir Path directory) throws Exception {
@@ -43,6 +66,7 @@ class MappingClientsTest {
             var read = ConfigFile.parse(text, directory.resolve("s.yaml")).embedded(Settings.NONE);
             try (Stator stator =
                     Stator.start(directory.resolve("data"), read.access(), read.settings())) {
+                throttleToOneUnit(stator);
                 Installed.Result result =
                         Installed.run(
                                 directory,

@@ -164,25 +164,6 @@ public final class MappingStore {
     }
 
     /**
-     * Writes the consumer's progress. It fails with ConditionalCheckFailed if the mapping is gone,
-     * or if a later revision has been applied.
-     */
-    public void report(
-            Mapping mapping, MappingProgress progress, Runnable done, Consumer<ApiError> failed) {
-        table.write(
-                new Write(
-                        key(mapping),
-                        "SET #progress = :progress",
-                        "attribute_exists(#version) AND (attribute_not_exists(#progress)"
-                                + " OR #progress.#revision <= :revision)",
-                        Map.of(
-                                ":progress", MappingItems.encode(progress),
-                                ":revision", value(progress.appliedRevision()))),
-                done,
-                failed);
-    }
-
-    /**
      * Removes a mapping that {@linkplain StoredMapping#isDeleting is being deleted}. It is done,
      * too, if the mapping is gone already.
      */

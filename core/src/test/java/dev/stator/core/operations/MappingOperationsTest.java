@@ -11,13 +11,14 @@ import dev.stator.core.operations.api.Tag;
 import dev.stator.core.operations.mappings.MappingRequest;
 import dev.stator.core.operations.mappings.SettingsChange;
 import dev.stator.core.triggers.Mapping;
-import dev.stator.core.triggers.MappingProgress;
 import dev.stator.core.triggers.MappingSettings;
 import dev.stator.core.triggers.MappingStore;
 import dev.stator.core.triggers.StoredMapping;
 import dev.stator.core.triggers.StoredMapping.State;
 import dev.stator.core.triggers.TriggerTable;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.StreamViewType;
@@ -52,8 +53,7 @@ class MappingOperationsTest {
         StreamSpecification keys =
                 new StreamSpecification(true, Optional.of(StreamViewType.KEYS_ONLY));
         TableOptions options =
-                new TableOptions(
-                        Optional.of(keys), Optional.empty(), Optional.empty(), Optional.empty());
+                new TableOptions(Optional.of(keys), Optional.empty(), Optional.empty(), Map.of());
         return cluster.run(
                         Requests.createTable(name, "a:S")
                                 .keySchema(Requests.schema("a"))
@@ -115,10 +115,23 @@ class MappingOperationsTest {
         return new MappingRequest.Update(uuid, change(function, enabled, "", ""));
     }
 
+    private void write(String uuid, String update, AttributeValue value) {
+        var key = MappingStore.key(FakeCluster.ACCOUNT, uuid);
+        table.write(
+                new TriggerTable.Write(key, update, "", Map.of(":v", value)),
+                () -> {},
+                errors::add);
+    }
+
+    /** Writes the progress as the consumer does. */
     private void apply(Mapping mapping, Optional<String> stopReason) {
-        MappingProgress progress =
-                new MappingProgress(mapping.revision(), "OK", stopReason, 3, 2, 1);
-        store.report(mapping, progress, () -> {}, errors::add);
+        AttributesBuilder progress = new AttributesBuilder();
+        progress.put("revision", TriggerTable.value(mapping.revision()));
+        progress.put("result", TriggerTable.value("OK"));
+        stopReason.ifPresent(reason -> progress.put("stopped", TriggerTable.value(reason)));
+        List.of("delivered", "givenUp", "trimmed")
+                .forEach(count -> progress.put(count, TriggerTable.value(3)));
+        write(mapping.uuid(), "SET #progress = :v", progress.toMap());
     }
 
     private State applied(String uuid) {
@@ -204,14 +217,7 @@ class MappingOperationsTest {
     @Test
     void anItemOfAnotherFormatIsNotRead() {
         String uuid = create("f");
-        table.write(
-                new TriggerTable.Write(
-                        MappingStore.key(FakeCluster.ACCOUNT, uuid),
-                        "SET #format = :two",
-                        "",
-                        Map.of(":two", TriggerTable.value(2))),
-                () -> {},
-                errors::add);
+        write(uuid, "SET #format = :v", TriggerTable.value(2));
 
         assertThatThrownBy(() -> get(uuid)).isInstanceOf(MalformedEncodingException.class);
     }
@@ -237,19 +243,14 @@ class MappingOperationsTest {
     }
 
     @Test
-    void aLateConsumerNeitherTurnsBackNorRevivesNorRemovesAMapping() {
+    void onlyADeletedMappingIsRemoved() {
         String uuid = create("f");
-        Mapping first = get(uuid).mapping();
-        run(update(uuid, "", "false"));
-        applied(uuid);
 
-        apply(first, Optional.empty());
-        store.remove(first, () -> {}, errors::add);
-        assertThat(get(uuid).state()).isEqualTo(State.DISABLED);
-        Mapping removed = remove(uuid);
-        apply(removed, Optional.empty());
+        store.remove(get(uuid).mapping(), () -> {}, errors::add);
+        assertThat(list("", "", "", 10).mappings()).hasSize(1);
+        remove(uuid);
 
-        assertThat(errors).hasSize(3);
+        assertThat(errors).hasSize(1);
         assertThat(list("", "", "", 10).mappings()).isEmpty();
     }
 
@@ -333,14 +334,7 @@ class MappingOperationsTest {
         cluster.beforeInternal =
                 operation -> {
                     if (operation == Operation.TRANSACT_WRITE_ITEMS) {
-                        table.write(
-                                new TriggerTable.Write(
-                                        MappingStore.key(FakeCluster.ACCOUNT, uuid),
-                                        "ADD #version :one",
-                                        "",
-                                        Map.of(":one", TriggerTable.value(1))),
-                                () -> {},
-                                errors::add);
+                        write(uuid, "ADD #version :v", TriggerTable.value(1));
                     }
                 };
 

@@ -247,7 +247,7 @@ abstract class TriggerFixture {
                                         Optional.of(stream),
                                         Optional.empty(),
                                         Optional.empty(),
-                                        Optional.empty()))
+                                        Map.of()))
                         .build(),
                 CreateTableResponse.class);
         cluster.partitionsPerTable = 1;

@@ -33,7 +33,6 @@ import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
-import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
@@ -48,6 +47,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What auto-admin makes of the reports of spools and archivist. */
 class ArchiveAdminTest {
@@ -154,8 +155,9 @@ class ArchiveAdminTest {
                         new ArchiveOrders.Reached(GroupId.SYSTEM, ArchiveOrders.Reached.HOLE));
     }
 
-    @Test
-    void copiesOfIndexesAndCanariesAreDropped() {
+    @ParameterizedTest
+    @CsvSource({"canary, birds", "stator, triggers"})
+    void copiesOfIndexesAndCanariesAreDropped(String account, String name) {
         world.offeredLevel = FeatureLevel.HELD_COPIES;
         begin();
         TableDescriptor music = wanted("music");
@@ -167,21 +169,19 @@ class ArchiveAdminTest {
                                                 List.of(SampleTables.wantedIndex("pk")))));
         world.ask(
                 new AdminRequest.CreateTable(
-                        music.withIdentity(
-                                new TableIdentity(CanaryAccount.ID, "birds", TableId.NONE, 0))));
+                        music.withIdentity(new TableIdentity(account, name, TableId.NONE, 0))));
         world.run(1_500);
-        TableDescriptor canaries =
-                world.store.table(CanaryAccount.ID, "birds").orElseThrow().table();
+        TableDescriptor exempt = world.store.table(account, name).orElseThrow().table();
         GroupId ofTable = new GroupId(indexed.partitions().getFirst().groupId());
         GroupId ofIndex = new GroupId(indexed.allPartitions().getLast().groupId());
-        GroupId ofCanaries = new GroupId(canaries.partitions().getFirst().groupId());
-        port(NODE_B).heldGroups = List.of(ofTable, ofIndex, ofCanaries);
+        GroupId ofExempt = new GroupId(exempt.partitions().getFirst().groupId());
+        port(NODE_B).heldGroups = List.of(ofTable, ofIndex, ofExempt);
         world.run(2_500);
 
         assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
                 .containsExactly(
                         new ArchiveOrders.Reached(ofIndex, Long.MAX_VALUE),
-                        new ArchiveOrders.Reached(ofCanaries, Long.MAX_VALUE));
+                        new ArchiveOrders.Reached(ofExempt, Long.MAX_VALUE));
     }
 
     @Test
