@@ -54,6 +54,15 @@
     </dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <!-- AWS's matcher of event patterns is the oracle for the filters of triggers. It is not shipped. -->
+    <dependency>
+      <groupId>software.amazon.event.ruler</groupId>
+      <artifactId>event-ruler</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

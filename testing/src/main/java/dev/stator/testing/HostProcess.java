@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +32,12 @@ final class HostProcess {
         return SHARED;
     }
 
-    synchronized URI startCluster() {
+    synchronized URI startCluster(Optional<URI> lambdaEndpoint) {
         if (process == null || !process.isAlive()) {
             startProcess();
         }
-        String answer = ask("start");
+        String answer =
+                ask("start" + lambdaEndpoint.map(url -> " " + url.toASCIIString()).orElse(""));
         if (!answer.startsWith(STARTED)) {
             throw new StatorException("Stator did not start: " + answer);
         }

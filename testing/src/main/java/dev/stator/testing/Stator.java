@@ -1,6 +1,7 @@
 package dev.stator.testing;
 
 import java.net.URI;
+import java.util.Optional;
 
 /**
  * A whole cluster in memory, for tests: three zones, on a free port of this machine, empty. Any
@@ -34,7 +35,17 @@ public final class Stator implements AutoCloseable {
      * @throws StatorException where it cannot start, with what to do about it
      */
     public static Stator start() {
-        return new Stator(HostProcess.shared().startCluster());
+        return new Stator(HostProcess.shared().startCluster(Optional.empty()));
+    }
+
+    /**
+     * Starts a cluster whose triggers invoke their functions at this URL, as with {@code stator
+     * start --lambda-endpoint}.
+     *
+     * @throws StatorException where it cannot start, with what to do about it
+     */
+    public static Stator startWithLambdaEndpoint(URI url) {
+        return new Stator(HostProcess.shared().startCluster(Optional.of(url)));
     }
 
     /** Where clients find it, for example {@code http://127.0.0.1:41234}. */

@@ -30,7 +30,7 @@ class SplitTest {
 
     @TempDir private Path directory;
 
-    private static int partitions(ThreeProcesses cluster, String name) {
+    static int partitions(ThreeProcesses cluster, String name) {
         return cluster.tool("admin", "tables")
                 .lines()
                 .map(line -> line.split(" +", -1))

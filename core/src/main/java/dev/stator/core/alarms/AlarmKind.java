@@ -193,6 +193,21 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "Backups, or parts of a recovery window, cannot be restored. Every node raises this alarm.",
                     "[Get them back, or accept the loss](../protect/damaged-backup.md) with `stator admin accept-loss`.")),
+    TRIGGER_BEHIND(
+            "TriggerBehind",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "An enabled event source mapping has an undelivered record that is over 5 minutes old, plus its batching window.",
+                    "`aws lambda get-event-source-mapping` shows the last result. Repair the function, list it in `functions`, or raise its `concurrency`. Act before the stream trims the records.",
+                    List.of("a trigger's call of the … failed:"))),
+    TRIGGER_RECORDS_TRIMMED(
+            "TriggerRecordsTrimmed",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "Within the last 24 hours, a stream has trimmed records that an event source mapping had not delivered.",
+                    "The function will never get them, so rebuild its results from the table. An update of the mapping ends the alarm.")),
     DISK_LOW(
             "DiskLow",
             Severity.WARNING,

@@ -317,7 +317,8 @@ final class FakeCluster {
             return new TriggerRules(
                     (_, name) -> !name.equals("unknown"),
                     (_, name) -> name.equals("failed"),
-                    pattern -> Optional.of("no pattern").filter(_ -> pattern.equals("bad")));
+                    pattern -> Optional.of("no pattern").filter(_ -> pattern.equals("bad")),
+                    () -> {});
         }
 
         /** This cluster has one account, which then holds the system's tables too. */

@@ -1,5 +1,6 @@
 package dev.stator.server.cli;
 
+import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -23,11 +24,13 @@ import picocli.CommandLine.Model.CommandSpec;
  * tests.
  *
  * <ul>
- *   <li>{@code start} is answered by {@code started URL} or {@code failed REASON};
+ *   <li>{@code start}, with a Lambda endpoint or without, is answered by {@code started URL} or
+ *       {@code failed REASON};
  *   <li>{@code stop URL} by {@code stopped URL}, where none was there too.
  * </ul>
  */
 final class TestHostCommand implements Callable<Integer> {
+    private static final String START = "start ";
     private static final String STOP = "stop ";
 
     private final ServerLauncher launcher;
@@ -62,7 +65,16 @@ final class TestHostCommand implements Callable<Integer> {
 
     private String answer(String line) throws InterruptedException {
         if (line.equals("start")) {
-            return start();
+            return start(flags.given());
+        }
+        if (line.startsWith(START)) {
+            try {
+                return start(
+                        flags.given()
+                                .with(Setting.LAMBDA_ENDPOINT, line.substring(START.length())));
+            } catch (ConfigException e) {
+                return "failed " + e.line();
+            }
         }
         if (line.startsWith(STOP)) {
             String url = line.substring(STOP.length());
@@ -75,10 +87,9 @@ final class TestHostCommand implements Callable<Integer> {
         return "failed no such command: " + line;
     }
 
-    private String start() throws InterruptedException {
+    private String start(Settings given) throws InterruptedException {
         Settings settings =
-                flags.given()
-                        .with(Setting.HOST, "127.0.0.1")
+                given.with(Setting.HOST, "127.0.0.1")
                         .with(Setting.PORT, "0")
                         .with(Setting.IN_MEMORY, "true");
         try {

@@ -49,6 +49,7 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
+import dev.stator.server.triggers.Triggers;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
@@ -88,6 +89,7 @@ public final class EmbeddedCluster implements RunningServer {
     private final ClientListener http;
     private final EmbeddedNodes nodes;
     private final HealthWatch health;
+    private final Triggers triggers;
     private final Watch watch = new Watch(NAME);
     private final OutageWatch outages = new OutageWatch(watch.measures()::add);
     private final Optional<MetricsEndpoint> metrics;
@@ -96,8 +98,9 @@ public final class EmbeddedCluster implements RunningServer {
         this.settings = config.settings();
         this.memory =
                 ProcessMemory.budget(
-                        EmbeddedConfig.ZONES.size(),
-                        config.data() instanceof DataLocation.Directory);
+                                EmbeddedConfig.ZONES.size(),
+                                config.data() instanceof DataLocation.Directory)
+                        .withFunctions(!Functions.of(settings).isEmpty());
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofEmbedded(settings, config.data(), memory);
         this.throttling = new KnownThrottling(settings.get(Setting.THROTTLING));
@@ -122,8 +125,15 @@ public final class EmbeddedCluster implements RunningServer {
                                     throttling,
                                     () -> FeatureLevel.HIGHEST,
                                     memory)
-                            .offering(Functions.of(config.settings()), buckets);
+                            .offering(Functions.of(settings), buckets, this::mappingChanged);
             transport.routeRoutersTo(routers);
+            this.triggers =
+                    new Triggers(
+                            Functions.of(settings),
+                            buckets,
+                            memory,
+                            () -> FeatureLevel.HIGHEST,
+                            routers::ofTriggers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =
                     ClientListener.start(
@@ -143,6 +153,7 @@ public final class EmbeddedCluster implements RunningServer {
             health.start();
             seed(config, routers);
             handler.seeded();
+            triggers.start();
             startWatch(config, genesis);
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();
@@ -157,6 +168,10 @@ public final class EmbeddedCluster implements RunningServer {
         watch.diagnoseBy(new Diagnostics(settings, own::gather));
         Optional<Endpoint> endpoint = settings.get(Setting.METRICS);
         return endpoint.isPresent() ? Optional.of(own.listen(endpoint.get())) : Optional.empty();
+    }
+
+    private void mappingChanged() {
+        triggers.look();
     }
 
     private void sendOfRouter(Envelope envelope) {
@@ -177,6 +192,7 @@ public final class EmbeddedCluster implements RunningServer {
         Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
         MetricRecorder recorder = new MetricRecorder(health, bound, memory, startedNanos);
         watch.answerMetricsWith(recorder::answer);
+        watch.alarms().add(triggers::conditions);
         watch.alarms().add(new FaultWatch(health, this::addFaults, recorder));
         watch.start(
                 new Watch.Place(directory, 0, false, List::of),
@@ -265,6 +281,7 @@ public final class EmbeddedCluster implements RunningServer {
     private void addMetrics(Scrape all) {
         StoreMetrics.addTo(all, nodes.all(), memory);
         WatchMetrics.addTo(all, watch);
+        triggers.addTo(all);
         addFaults(all);
     }
 
@@ -322,6 +339,12 @@ public final class EmbeddedCluster implements RunningServer {
         outages.close();
         if (!closing.compareAndSet(false, true)) {
             return;
+        }
+        if (triggers != null) {
+            if (!settings.get(Setting.IN_MEMORY)) {
+                triggers.handOver();
+            }
+            triggers.close();
         }
         if (health != null) {
             health.close();

@@ -7,6 +7,7 @@ import dev.stator.core.operations.tables.ListTablesRequest;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
+import dev.stator.core.triggers.RequestPort;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      * negative.
      */
     private static final int OPERATORS = Integer.MAX_VALUE;
+
+    private static final int TRIGGERS = OPERATORS - 1;
 
     private final NodeId node;
     private volatile List<ClusterNode> cluster;
@@ -108,14 +112,19 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.meter = new ProcessMeter(byInstance.values(), memory.tableHistoryBytes());
     }
 
-    /** Lets event source mappings use these. To be called before the first request. */
-    public Routers offering(Functions functions, Optional<Buckets> buckets) {
+    /**
+     * Lets event source mappings use these. To be called before the first request.
+     *
+     * @param changed is run, by any thread, when a router has written a mapping
+     */
+    public Routers offering(Functions functions, Optional<Buckets> buckets, Runnable changed) {
         triggerRules =
                 new TriggerRules(
                         (account, name) -> functions.find(account, name).isPresent(),
                         (account, name) ->
                                 buckets.filter(it -> it.allows(account, name)).isPresent(),
-                        EventFilter::problemOf);
+                        EventFilter::problemOf,
+                        changed);
         return this;
     }
 
@@ -145,6 +154,31 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      */
     public LoadPort loads(EventLoop loop) {
         return (table, rows, then) -> router(OPERATORS, loop).load(table, rows, then);
+    }
+
+    /**
+     * Returns, for each region, the port through which triggers read streams and keep their state.
+     *
+     * @param loop runs the router and gets the answers. Only it may use the port
+     */
+    public Function<String, RequestPort> ofTriggers(EventLoop loop) {
+        Consumer<Runnable> later =
+                task -> {
+                    if (!loop.isShuttingDown()) {
+                        loop.execute(task);
+                    }
+                };
+        return region ->
+                (accountId, request, answered, failed) ->
+                        router(TRIGGERS, loop)
+                                .run(
+                                        request,
+                                        new Caller(accountId, Caller.INTERNAL_KEY, region),
+                                        new LocalRequester(
+                                                response ->
+                                                        later.accept(
+                                                                () -> answered.accept(response)),
+                                                error -> later.accept(() -> failed.accept(error))));
     }
 
     /**

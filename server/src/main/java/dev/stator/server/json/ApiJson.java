@@ -3,6 +3,7 @@ package dev.stator.server.json;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonParsers;
 import dev.stator.model.admin.ErrorReason;
@@ -139,6 +140,13 @@ public final class ApiJson {
             out.writeStartObject();
             members.accept(response, out);
             out.writeEndObject();
+        }
+    }
+
+    /** Writes a stream record as it stands in an event of Lambda. */
+    public void writeEventRecord(StreamRecord record, String streamArn, OutputStream target) {
+        try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), target)) {
+            GetRecordsCodec.write(record, Optional.of(streamArn), out);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.streams.GetRecordsRequest;
 import dev.stator.model.error.ApiException;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /** GetRecords. */
@@ -38,12 +39,13 @@ final class GetRecordsCodec {
         StringsWriter.writeOptional("NextShardIterator", response.nextShardIterator(), out);
         out.writeArrayPropertyStart("Records");
         for (StreamRecord record : response.records()) {
-            write(record, out);
+            write(record, Optional.empty(), out);
         }
         out.writeEndArray();
     }
 
-    private static void write(StreamRecord record, JsonGenerator out) {
+    /** With the stream's ARN, writes the record as an event of Lambda has it. */
+    static void write(StreamRecord record, Optional<String> streamArn, JsonGenerator out) {
         out.writeStartObject();
         out.writeStringProperty("awsRegion", record.awsRegion());
         out.writeName("dynamodb");
@@ -51,11 +53,14 @@ final class GetRecordsCodec {
         out.writeStringProperty("eventID", record.eventId());
         out.writeStringProperty("eventName", record.eventName().name());
         out.writeStringProperty("eventSource", "aws:dynamodb");
+        StringsWriter.writeOptional("eventSourceARN", streamArn, out);
         out.writeStringProperty("eventVersion", "1.1");
         if (record.byService()) {
             out.writeObjectPropertyStart("userIdentity");
-            out.writeStringProperty("PrincipalId", "dynamodb.amazonaws.com");
-            out.writeStringProperty("Type", "Service");
+            out.writeStringProperty(
+                    streamArn.isPresent() ? "principalId" : "PrincipalId",
+                    "dynamodb.amazonaws.com");
+            out.writeStringProperty(streamArn.isPresent() ? "type" : "Type", "Service");
             out.writeEndObject();
         }
         out.writeEndObject();

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param totalBytes that the process may have resident
  * @param heapBytes the most that the heap grows to
  * @param nodes of the process, which divide the shares of a node among them
+ * @param hasFunctions whether the process delivers records to functions
  */
-public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
+public record MemoryBudget(long totalBytes, long heapBytes, int nodes, boolean hasFunctions) {
     private static final long MIB = 1L << 20;
     private static final int PARTS = 64;
 
@@ -45,6 +46,14 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     private static final int MEMTABLE_PART = 10;
 
     private static final long BLOCK_CACHE_BYTES_MIN = 8 * MIB;
+
+    public MemoryBudget(long totalBytes, long heapBytes, int nodes) {
+        this(totalBytes, heapBytes, nodes, false);
+    }
+
+    public MemoryBudget withFunctions(boolean has) {
+        return new MemoryBudget(totalBytes, heapBytes, nodes, has);
+    }
 
     /**
      * The budget of this process.
@@ -74,7 +83,15 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
 
     /** For the requests of clients that are not answered yet, and for their answers. */
     public long requestBytes() {
-        return share(heapBytes, 12, 512 * MIB);
+        return share(heapBytes, hasFunctions ? 8 : 12, 512 * MIB);
+    }
+
+    /**
+     * For the records and calls of triggers. It is taken from the share of requests. A process
+     * without functions only looks at how far its mappings are behind, beside the shares.
+     */
+    public long triggerBytes() {
+        return hasFunctions ? share(heapBytes, 4, 256 * MIB) : 2 * MIB;
     }
 
     /** For the messages that wait to be sent to other processes. */

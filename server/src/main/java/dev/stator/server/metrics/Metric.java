@@ -147,6 +147,30 @@ public enum Metric {
             GAUGE,
             "stator_expired_items_age_seconds{account,table}",
             "How long the oldest of the expired items has waited for its deletion."),
+    TRIGGER_AGE_SECONDS(
+            GAUGE,
+            "stator_trigger_iterator_age_seconds{account,table,function,mapping}",
+            "The age of a mapping's oldest undelivered record. The process that runs a mapping reports it, for 1,000 mappings at most. CloudWatch: IteratorAge."),
+    TRIGGER_INVOCATIONS(
+            COUNTER,
+            "stator_trigger_invocations_total{account,table,function,mapping}",
+            "Invocations of a mapping's function."),
+    TRIGGER_ERRORS(
+            COUNTER,
+            "stator_trigger_errors_total{account,table,function,mapping}",
+            "Invocations that failed in whole or in part, or did not start."),
+    TRIGGER_RECORDS_GIVEN_UP(
+            COUNTER,
+            "stator_trigger_discarded_records_total{account,table,function,mapping}",
+            "Records that were given up for their age or after their last retry."),
+    TRIGGER_RECORDS_TRIMMED(
+            COUNTER,
+            "stator_trigger_trimmed_records_total{account,table,function,mapping}",
+            "An estimate of the records that were trimmed before their delivery."),
+    TRIGGER_MEMORY_BYTES(
+            GAUGE,
+            "stator_trigger_memory_bytes",
+            "Memory that triggers hold for records and invocations."),
     INDEX_LAG_SECONDS(
             GAUGE,
             "stator_index_lag_seconds{account,table,index}",

@@ -9,20 +9,23 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CodecException;
-import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -32,6 +35,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClientConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
 
+    /** Heads and the sizes of chunks may take this much, and as much again as the body. */
+    private static final int FRAMING_BYTES = 64 << 10;
+
     private final URI url;
     private final Route route;
     private final Duration timeout;
@@ -59,6 +66,7 @@ public final class ClientConnection implements AutoCloseable {
     private final String authority;
 
     private @Nullable Link link;
+    private Stage stage = Stage.CONNECTING;
 
     /** How the peer is reached and recognised. */
     public enum Route {
@@ -72,7 +80,33 @@ public final class ClientConnection implements AutoCloseable {
         OWN_NODE
     }
 
+    /** How far a call has come. */
+    public enum Stage {
+        /** Nothing of it was sent. */
+        CONNECTING,
+
+        /** It uses the connection of an earlier call, which the peer may have closed meanwhile. */
+        REUSING,
+
+        /** It uses a new connection, or the peer has begun to answer. */
+        CONNECTED
+    }
+
     public record Answer(int status, HttpHeaders headers, byte[] body) {}
+
+    /** Takes an answer while it arrives. What it leaves of the body is read and dropped. */
+    public interface Reader<T> {
+        T read(int status, HttpHeaders headers, InputStream body) throws IOException;
+    }
+
+    /** The answer is beyond its bound. */
+    public static final class TooLongException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        TooLongException(int bytesMax) {
+            super("the answer has more than " + bytesMax + " bytes");
+        }
+    }
 
     /**
      * @param url whose user and password, if any, are sent by basic authentication
@@ -92,6 +126,16 @@ public final class ClientConnection implements AutoCloseable {
      * @throws IOException if there is none within the bounds; the peer may have acted all the same
      */
     public Answer post(Map<String, String> headers, byte[] body) throws IOException {
+        return post(
+                headers,
+                List.of(body),
+                (status, head, in) -> new Answer(status, head, in.readAllBytes()));
+    }
+
+    /** The same without a copy of either body. The request's is given in parts. */
+    public <T> T post(Map<String, String> headers, List<byte[]> body, Reader<T> reader)
+            throws IOException {
+        stage = link == null ? Stage.CONNECTING : Stage.REUSING;
         Link used = link == null ? new Link() : link;
         link = used;
         // The timeout of a socket would end neither a write nor an answer that trickles.
@@ -106,11 +150,9 @@ public final class ClientConnection implements AutoCloseable {
         boolean isReusable = false;
         try {
             used.send(headers, body);
-            Answer answer = used.receive();
+            T answer = used.receive(reader);
             isReusable = used.isKeptAlive;
             return answer;
-        } catch (TooLongFrameException e) {
-            throw new IOException("the answer has more than " + answerBytesMax + " bytes", e);
         } catch (IOException | CodecException e) {
             if (isLate.isDone()) {
                 throw new SocketTimeoutException("no answer in " + timeout.toMillis() + " ms");
@@ -123,6 +165,11 @@ public final class ClientConnection implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    /** Returns how far the last call has come. */
+    public Stage stage() {
+        return stage;
     }
 
     @Override
@@ -150,12 +197,11 @@ public final class ClientConnection implements AutoCloseable {
         private final boolean isForwarded = proxy.type() == Proxy.Type.HTTP && !isEncrypted;
 
         private final Socket plain = new Socket(isForwarded ? Proxy.NO_PROXY : proxy);
-        private final EmbeddedChannel codec =
-                new EmbeddedChannel(
-                        new HttpClientCodec(), new HttpObjectAggregator(answerBytesMax));
+        private final EmbeddedChannel codec = new EmbeddedChannel(new HttpClientCodec());
         private final byte[] received = new byte[READ_BYTES];
         private Socket socket = plain;
         private boolean isKeptAlive;
+        private long receivedBytes;
 
         private void connect() throws IOException {
             codec.config().setAllocator(new UnpooledByteBufAllocator(false));
@@ -182,6 +228,10 @@ public final class ClientConnection implements AutoCloseable {
                 tls.setSSLParameters(parameters);
                 socket = tls;
             }
+            if (socket instanceof SSLSocket tls) {
+                tls.startHandshake();
+            }
+            stage = Stage.CONNECTED;
         }
 
         private InetSocketAddress addressOf(Endpoint peer) throws IOException {
@@ -195,7 +245,7 @@ public final class ClientConnection implements AutoCloseable {
                     : InetSocketAddress.createUnresolved(peer.host(), peer.port());
         }
 
-        void send(Map<String, String> headers, byte[] body) throws IOException {
+        void send(Map<String, String> headers, List<byte[]> body) throws IOException {
             if (!plain.isConnected()) {
                 connect();
             }
@@ -203,16 +253,12 @@ public final class ClientConnection implements AutoCloseable {
                     (isForwarded ? "http://" + authority : "")
                             + (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                             + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
-            FullHttpRequest request =
-                    new DefaultFullHttpRequest(
-                            HttpVersion.HTTP_1_1,
-                            HttpMethod.POST,
-                            target,
-                            Unpooled.wrappedBuffer(body));
+            HttpRequest request =
+                    new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, target);
             request.headers()
                     .set("Host", authority)
                     .set("User-Agent", "stator")
-                    .setInt("Content-Length", body.length);
+                    .setInt("Content-Length", body.stream().mapToInt(part -> part.length).sum());
             if (url.getUserInfo() != null) {
                 byte[] secret = url.getUserInfo().getBytes(UTF_8);
                 request.headers()
@@ -221,47 +267,115 @@ public final class ClientConnection implements AutoCloseable {
                                 "Basic " + Base64.getEncoder().encodeToString(secret));
             }
             headers.forEach(request.headers()::set);
-            codec.writeOutbound(request);
+            codec.writeOutbound(request, LastHttpContent.EMPTY_LAST_CONTENT);
             OutputStream out = new BufferedOutputStream(socket.getOutputStream());
             for (ByteBuf part = codec.readOutbound(); part != null; part = codec.readOutbound()) {
                 byte[] bytes = ByteBufUtil.getBytes(part);
                 part.release();
                 out.write(bytes);
             }
+            for (byte[] part : body) {
+                out.write(part);
+            }
             out.flush();
         }
 
-        Answer receive() throws IOException {
-            FullHttpResponse response = next();
-            while (response.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
-                response.release();
-                response = next();
+        <T> T receive(Reader<T> reader) throws IOException {
+            receivedBytes = 0;
+            HttpResponse head = (HttpResponse) next();
+            while (head.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
+                new Body().drop();
+                head = (HttpResponse) next();
             }
-            byte[] body = ByteBufUtil.getBytes(response.content());
-            response.release();
-            if (response.decoderResult().isFailure()) {
-                throw new CodecException(response.decoderResult().cause());
+            if (HttpUtil.getContentLength(head, 0L) > answerBytesMax) {
+                throw new TooLongException(answerBytesMax);
             }
+            Body body = new Body();
+            T answer = reader.read(head.status().code(), head.headers(), body);
+            body.drop();
             isKeptAlive =
-                    HttpUtil.isKeepAlive(response)
+                    HttpUtil.isKeepAlive(head)
                             && codec.isOpen()
                             && codec.inboundMessages().isEmpty();
-            return new Answer(response.status().code(), response.headers(), body);
+            return answer;
         }
 
-        private FullHttpResponse next() throws IOException {
+        /** Returns the next head, or the next part of a body. */
+        private HttpObject next() throws IOException {
             while (codec.inboundMessages().isEmpty()) {
                 if (!codec.isOpen()) {
-                    throw new EOFException("the connection was closed");
+                    throw receivedBytes == 0
+                            ? new EOFException("the connection was closed")
+                            : new IOException("the answer is broken");
+                }
+                if (receivedBytes > 2L * answerBytesMax + FRAMING_BYTES) {
+                    throw new TooLongException(answerBytesMax);
+                }
+                if (receivedBytes >= READ_BYTES) {
+                    giveWay();
                 }
                 int length = socket.getInputStream().read(received);
                 if (length < 0) {
                     codec.finish(); // Ends an answer that states no length.
                 } else {
+                    stage = Stage.CONNECTED;
+                    receivedBytes += length;
                     codec.writeInbound(Unpooled.copiedBuffer(received, 0, length));
                 }
             }
-            return codec.readInbound();
+            // After status 101 the codec passes plain bytes on.
+            if (codec.readInbound() instanceof HttpObject part
+                    && part.decoderResult().isSuccess()) {
+                return part;
+            }
+            throw new IOException("the answer is broken");
+        }
+
+        @SuppressWarnings(
+                "ThreadPriorityCheck") // A virtual thread that never waits keeps its carrier.
+        private static void giveWay() {
+            Thread.yield();
+        }
+
+        /** The body of one answer. */
+        private final class Body extends InputStream {
+            private ByteArrayInputStream part = new ByteArrayInputStream(new byte[0]);
+            private long sizeBytes;
+            private boolean isLast;
+
+            @Override
+            public int read() throws IOException {
+                return filled().read();
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                return length == 0 ? 0 : filled().read(target, offset, length);
+            }
+
+            void drop() throws IOException {
+                while (!isLast) {
+                    takeNext();
+                }
+            }
+
+            private ByteArrayInputStream filled() throws IOException {
+                while (part.available() == 0 && !isLast) {
+                    takeNext();
+                }
+                return part;
+            }
+
+            private void takeNext() throws IOException {
+                HttpContent content = (HttpContent) next();
+                part = new ByteArrayInputStream(ByteBufUtil.getBytes(content.content()));
+                isLast = content instanceof LastHttpContent;
+                content.release();
+                sizeBytes += part.available();
+                if (sizeBytes > answerBytesMax) {
+                    throw new TooLongException(answerBytesMax);
+                }
+            }
         }
 
         /** Ends a read or write that waits. Any thread may call it. */

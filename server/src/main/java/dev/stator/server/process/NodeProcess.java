@@ -72,6 +72,7 @@ import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.transport.Transport;
+import dev.stator.server.triggers.Triggers;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -112,6 +113,7 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<NodeRuntime> node = Optional.empty();
     private volatile Optional<RpcTransport> toOthers = Optional.empty();
     private volatile Optional<Routers> routers = Optional.empty();
+    private volatile Optional<Triggers> triggers = Optional.empty();
     private final SilentNodes silentNodes;
 
     /** The started parts, which are closed in reverse order. */
@@ -142,7 +144,11 @@ final class NodeProcess implements RunningServer {
             throws StartException, InterruptedException {
         this.clocks = clocks;
         this.processors = processors;
-        this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
+        this.memory =
+                ProcessMemory.budget(1, config.self().roles().hostReplicas())
+                        .withFunctions(
+                                config.self().roles().has(NodeRole.ROUTER)
+                                        && !Functions.of(config.settings()).isEmpty());
         this.config = config;
         this.settings = config.settings();
         this.watch = new Watch(config.name());
@@ -264,7 +270,25 @@ final class NodeProcess implements RunningServer {
         tellMetrics(server, runtime, rpc, health);
         startWatch(server, files, genesis, health);
         canaries.ifPresent(part -> startCanaries(part, server, health));
+        startTriggers(own, levels);
         return server;
+    }
+
+    private void startTriggers(Routers own, AnnouncedLevels levels) {
+        if (config.self().roles().has(NodeRole.ROUTER)) {
+            Triggers part =
+                    new Triggers(
+                            Functions.of(settings),
+                            buckets,
+                            memory,
+                            levels::inForce,
+                            own::ofTriggers);
+            parts.push(part);
+            parts.push(part::handOver);
+            triggers = Optional.of(part);
+            watch.alarms().add(part::conditions);
+            part.start();
+        }
     }
 
     private Routers newRouters(
@@ -286,7 +310,8 @@ final class NodeProcess implements RunningServer {
                         throttling,
                         levels::inForce,
                         memory)
-                .offering(Functions.of(config.settings()), buckets);
+                .offering(
+                        Functions.of(settings), buckets, () -> triggers.ifPresent(Triggers::look));
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {
@@ -409,6 +434,7 @@ final class NodeProcess implements RunningServer {
                             ProcessMetrics.addRoles(all, config.self());
                             StoreMetrics.addTo(all, List.of(runtime), memory);
                             WatchMetrics.addTo(all, watch);
+                            triggers.ifPresent(part -> part.addTo(all));
                             faults.accept(all);
                         });
         watch.diagnoseBy(new Diagnostics(settings, own::gather));

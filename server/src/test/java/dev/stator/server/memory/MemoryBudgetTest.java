@@ -31,6 +31,10 @@ class MemoryBudgetTest {
             assertThat(budget.neededBytes()).isCloseTo(mib * MIB, withinPercentage(2));
             assertThat(budget.shortfall()).isEmpty();
             assertThat(sharesOfTheHeap(budget)).isLessThanOrEqualTo(heap / 4 * 3);
+            MemoryBudget withFunctions = budget.withFunctions(true);
+            assertThat(withFunctions.shortfall()).isEmpty();
+            assertThat(sharesOfTheHeap(withFunctions) + withFunctions.triggerBytes())
+                    .isLessThanOrEqualTo(heap / 4 * 3);
         }
     }
 

@@ -238,7 +238,10 @@ final class MappingOperations {
     private void saved(
             Outcome outcome, StoredMapping wanted, ApiResponse response, Runnable again) {
         switch (outcome) {
-            case Outcome.Saved _ -> context.answer(response);
+            case Outcome.Saved _ -> {
+                context.triggerRules().changed().run();
+                context.answer(response);
+            }
             case Outcome.Contended _ -> pause(wanted, again, CONTENDED);
             case Outcome.TooMany _ -> context.fail(TOO_MANY);
             case Outcome.Duplicate(String uuid) ->

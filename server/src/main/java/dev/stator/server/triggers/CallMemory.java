@@ -1,0 +1,39 @@
+package dev.stator.server.triggers;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Shares memory among calls that may stall. An owner gets more only while it holds less than is
+ * free. So one takes half at most, and the last free bytes go to owners that hold nothing. Any
+ * thread may use it.
+ */
+final class CallMemory {
+    private final long totalBytes;
+    private final Map<String, Long> held = new HashMap<>();
+    private long freeBytes;
+
+    CallMemory(long totalBytes) {
+        this.totalBytes = totalBytes;
+        freeBytes = totalBytes;
+    }
+
+    /** Waits for the bytes. A call that needs more than there is runs alone. */
+    synchronized void take(String owner, long bytes) throws InterruptedException {
+        while (freeBytes < totalBytes && held.getOrDefault(owner, 0L) + bytes > freeBytes) {
+            wait();
+        }
+        freeBytes -= bytes;
+        held.merge(owner, bytes, Long::sum);
+    }
+
+    synchronized void giveBack(String owner, long bytes) {
+        freeBytes += bytes;
+        held.computeIfPresent(owner, (_, own) -> own == bytes ? null : own - bytes);
+        notifyAll();
+    }
+
+    synchronized long heldBytes() {
+        return totalBytes - freeBytes;
+    }
+}

@@ -1,0 +1,250 @@
+package dev.stator.server.triggers;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.triggers.FunctionPort;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.interchange.Shown;
+import dev.stator.model.Bytes;
+import dev.stator.server.buckets.Buckets;
+import dev.stator.server.config.FunctionEntry;
+import dev.stator.server.config.Functions;
+import dev.stator.server.outbound.ClientConnection;
+import dev.stator.storage.transfer.Bucket;
+import dev.stator.storage.transfer.BucketException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls functions and writes failed batches, each on a virtual thread. The consumer's loop owns it.
+ * Clients see the causes of failures, so only the log names a server.
+ */
+final class Invoker implements FunctionPort, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Invoker.class);
+
+    /** The buffers of a connection and of its answer's parser, and the thread's stack. */
+    static final int CALL_BYTES = 64 << 10;
+
+    /** Less than servers commonly keep an idle connection, so that few are found closed. */
+    private static final long IDLE_MILLIS = 1_000;
+
+    private static final int IDLE_CONNECTIONS_MAX = 16;
+    private static final long LOG_EVERY_MILLIS = 60_000;
+    private static final int LOGGED_LENGTH_MAX = 300;
+    private static final String INTERNAL_ERROR = "internal error; see the server's log";
+
+    private final Functions functions;
+    private final Optional<Buckets> buckets;
+    private final ScheduledExecutorService loop;
+    private final CallMemory ofCalls;
+    private final CallMemory ofFailures;
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("trigger-call").factory());
+    private final List<Idle> idle = new ArrayList<>();
+
+    /** The functions and buckets of which a failure was logged lately. */
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    private record Idle(String function, ClientConnection connection, ScheduledFuture<?> closing) {}
+
+    /**
+     * @param memoryBytes is half for the calls of functions, and half for failed batches
+     */
+    Invoker(
+            Functions functions,
+            Optional<Buckets> buckets,
+            ScheduledExecutorService loop,
+            long memoryBytes) {
+        this.functions = functions;
+        this.buckets = buckets;
+        this.loop = loop;
+        ofCalls =
+                new CallMemory(
+                        Math.max(
+                                CALL_BYTES,
+                                memoryBytes / 2 - (long) IDLE_CONNECTIONS_MAX * CALL_BYTES));
+        ofFailures = new CallMemory(memoryBytes / 2);
+    }
+
+    @Override
+    public OptionalInt concurrency(String accountId, String functionName) {
+        return functions.find(accountId, functionName).stream()
+                .mapToInt(FunctionEntry::concurrency)
+                .findFirst();
+    }
+
+    @Override
+    public Encoder encoder(Mapping mapping) {
+        return new LambdaEvent(mapping);
+    }
+
+    @Override
+    public void invoke(Mapping mapping, List<Bytes> records, Consumer<Invocation> then) {
+        String name = mapping.settings().functionName();
+        FunctionEntry function = functions.find(mapping.accountId(), name).orElse(null);
+        if (function == null) {
+            inLoop(() -> then.accept(new Invocation.NotStarted("the function is not configured")));
+            return;
+        }
+        FunctionCall call = new FunctionCall(function, mapping, List.copyOf(records));
+        ClientConnection connection = connectionTo(function);
+        threads.execute(() -> {
+            Invocation outcome =
+                    within(
+                            ofCalls,
+                            name,
+                            CALL_BYTES,
+                            () -> call.run(connection, details -> log("function " + name, details)),
+                            new Invocation.Failed(INTERNAL_ERROR));
+            inLoop(() -> {
+                keep(name, connection);
+                then.accept(outcome);
+            });
+        });
+    }
+
+    private ClientConnection connectionTo(FunctionEntry function) {
+        for (int i = idle.size() - 1; i >= 0; i--) {
+            if (idle.get(i).function.equals(function.name())) {
+                idle.get(i).closing.cancel(false);
+                return idle.remove(i).connection;
+            }
+        }
+        return new ClientConnection(
+                function.url(),
+                ClientConnection.Route.EXTERNAL,
+                function.timeout(),
+                FunctionAnswer.BYTES_MAX);
+    }
+
+    private void keep(String function, ClientConnection connection) {
+
+        if (idle.size() == IDLE_CONNECTIONS_MAX) {
+            closeOldest();
+        }
+        idle.add(
+                new Idle(
+                        function,
+                        connection,
+                        loop.schedule(this::closeOldest, IDLE_MILLIS, MILLISECONDS)));
+    }
+
+    private void closeOldest() {
+        Idle oldest = idle.removeFirst();
+        oldest.closing.cancel(false);
+        oldest.connection.close();
+    }
+
+    @Override
+    public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
+        String bucket = mapping.settings().failureBucket().orElseThrow();
+        FailureRecord record = new FailureRecord(mapping, batch, Instant.now(), UUID.randomUUID());
+        threads.execute(() -> {
+            Optional<String> failure =
+                    within(
+                            ofFailures,
+                            bucket,
+                            record.sizeBytes(),
+                            () -> write(bucket, record),
+                            Optional.of(INTERNAL_ERROR));
+            inLoop(() -> then.accept(failure));
+        });
+    }
+
+    private Optional<String> write(String name, FailureRecord record) {
+        try {
+            Bucket bucket =
+                    buckets.orElseThrow(() -> BucketException.denied("the server has no buckets"))
+                            .open(
+                                    record.mapping().accountId(),
+                                    new BucketPath(name, Optional.empty(), Optional.empty()));
+            bucket.write(record.key(), record.content(), TransferSpec.Sse.NONE);
+            return Optional.empty();
+        } catch (IOException e) {
+            log("bucket " + name, String.valueOf(e.getMessage()));
+            return Optional.of(
+                    e instanceof BucketException
+                            ? Shown.text(String.valueOf(e.getMessage()), LOGGED_LENGTH_MAX)
+                            : "the bucket is unreachable");
+        }
+    }
+
+    /** Runs a call once there is memory for it. Even after a bug the consumer gets an outcome. */
+    private <T> T within(
+            CallMemory memory, String owner, long bytes, Supplier<T> call, T afterBug) {
+        try {
+            memory.take(owner, bytes);
+        } catch (InterruptedException _) {
+            return afterBug; // The process stops, and nobody takes the outcome.
+        }
+        try {
+            return call.get();
+        } catch (RuntimeException bug) {
+            LOG.error("a call of a trigger failed", bug);
+            return afterBug;
+        } finally {
+            memory.giveBack(owner, bytes);
+        }
+    }
+
+    /** The outcome of a call that was cut off must not count. */
+    private void inLoop(Runnable task) {
+        try {
+            loop.execute(() -> {
+                if (!threads.isShutdown()) {
+                    task.run();
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The process stops.
+        }
+    }
+
+    /** Logs one failure a minute of each function and bucket. Any thread may call it. */
+    private void log(String subject, String details) {
+        if (!threads.isShutdown() && logged.add(subject)) {
+            LOG.warn(
+                    "a trigger's call of the {} failed: {}",
+                    Shown.text(subject),
+                    Shown.text(details, LOGGED_LENGTH_MAX));
+            inLoop(() ->
+                    loop.schedule(() -> logged.remove(subject), LOG_EVERY_MILLIS, MILLISECONDS));
+        }
+    }
+
+    /** Returns whether a call or a write runs. Any thread may ask. */
+    boolean isBusy() {
+        return ofCalls.heldBytes() + ofFailures.heldBytes() > 0;
+    }
+
+    long heldBytes() {
+        return ofCalls.heldBytes() + ofFailures.heldBytes() + (long) idle.size() * CALL_BYTES;
+    }
+
+    /** Cuts the running calls off. They get no outcome. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        while (!idle.isEmpty()) {
+            closeOldest();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.stator.server.triggers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.triggers.FunctionPort;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.model.Bytes;
+import dev.stator.server.json.ApiJson;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes the events of one revision of a mapping. Owned by one thread. */
+final class LambdaEvent implements FunctionPort.Encoder {
+    private static final ApiJson JSON = new ApiJson();
+    private static final byte[] START = "{\"Records\":[".getBytes(UTF_8);
+    private static final byte[] COMMA = {','};
+    private static final byte[] END = {']', '}'};
+
+    private final String streamArn;
+    private final EventFilter filter;
+
+    LambdaEvent(Mapping mapping) {
+
+        streamArn = streamArnOf(mapping);
+        filter = new EventFilter(mapping.settings().filterPatterns());
+    }
+
+    static String streamArnOf(Mapping mapping) {
+        return IamResource.of(mapping.stream()).toArn(mapping.region(), mapping.accountId());
+    }
+
+    @Override
+    public Optional<Bytes> encode(StreamRecord record) {
+        if (!filter.passes(record, streamArn)) {
+            return Optional.empty();
+        }
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        JSON.writeEventRecord(record, streamArn, text);
+        return Optional.of(Bytes.wrap(text.toByteArray()));
+    }
+
+    /** Returns the text of an event in parts, which share the memory of its records. */
+    static List<byte[]> partsOf(List<Bytes> records) {
+        List<byte[]> parts = new ArrayList<>(2 * records.size() + 1);
+        parts.add(START);
+        for (Bytes record : records) {
+            if (parts.size() > 1) {
+                parts.add(COMMA);
+            }
+            parts.add(record.unsafeArray());
+        }
+        parts.add(END);
+        return parts;
+    }
+}

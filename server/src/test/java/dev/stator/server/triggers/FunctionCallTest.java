@@ -1,0 +1,114 @@
+package dev.stator.server.triggers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.triggers.FunctionPort.Invocation;
+import dev.stator.model.Bytes;
+import dev.stator.server.config.FunctionEntry;
+import dev.stator.server.outbound.ClientConnection;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FunctionCallTest {
+    private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    private static final Invocation BROKEN =
+            new Invocation.Failed(
+                    "the function closed the connection, or its answer is not valid HTTP");
+
+    private final ServerSocket peer = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+    private final FunctionEntry function =
+            new FunctionEntry(
+                    "f",
+                    URI.create("http://127.0.0.1:" + peer.getLocalPort()),
+                    List.of(),
+                    1,
+                    Duration.ofSeconds(30),
+                    Optional.empty());
+    private final ClientConnection connection =
+            new ClientConnection(
+                    function.url(), ClientConnection.Route.EXTERNAL, function.timeout(), 100);
+    private final AtomicInteger events = new AtomicInteger();
+
+    FunctionCallTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        connection.close();
+        peer.close();
+    }
+
+    /** Reads one event from a new connection, answers, and closes the connection without notice. */
+    private Thread answer(String answer) {
+        return Thread.startVirtualThread(() -> {
+            try (Socket socket = peer.accept()) {
+                InputStream in = socket.getInputStream();
+                while (in.read() != ']') {}
+                in.skipNBytes(1);
+                events.incrementAndGet();
+                socket.getOutputStream().write(answer.getBytes(UTF_8));
+            } catch (IOException _) {
+                // The caller has left.
+            }
+        });
+    }
+
+    private Invocation call() {
+        return new FunctionCall(
+                        function, Mappings.of("u", true), List.of(Bytes.wrap("{}".getBytes(UTF_8))))
+                .run(connection, _ -> {});
+    }
+
+    @Test
+    void aConnectionThatWasClosedWhileIdleIsNoFailure() throws Exception {
+        for (int i = 1; i <= 3; i++) {
+            Thread answering = answer(OK);
+            assertThat(call()).isEqualTo(new Invocation.Succeeded());
+            answering.join();
+            assertThat(events).hasValue(i);
+        }
+    }
+
+    @Test
+    void aFunctionThatTakesNoConnectionHasNotStarted() throws Exception {
+        Thread answering = answer(OK);
+        assertThat(call()).isEqualTo(new Invocation.Succeeded());
+        answering.join();
+        peer.close();
+
+        assertThat(call()).isEqualTo(new Invocation.NotStarted("the function is unreachable"));
+    }
+
+    @Test
+    void aFunctionThatTakesTheEventAndGivesNoCompleteAnswerHasFailed() {
+        for (String answer :
+                List.of(
+                        "",
+                        "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{}",
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n",
+                        "HTTP/1.1 101 Switching Protocols\r\nUpgrade: other\r\n\r\nbytes")) {
+            answer(answer);
+            assertThat(call()).as(answer).isEqualTo(BROKEN);
+        }
+    }
+
+    @Test
+    void interimAnswersCountTowardsTheBound() {
+        answer("HTTP/1.1 100 Continue\r\n\r\n".repeat(4_000) + OK);
+
+        assertThat(call())
+                .isEqualTo(new Invocation.Failed("the function's answer is larger than 6 MiB"));
+    }
+}
