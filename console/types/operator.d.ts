@@ -43,7 +43,7 @@ interface Replica {
   Node: string;
   Role: string;
   MissingEntries: number;
-  State?: 'OK' | 'BEHIND' | 'INCOMPLETE' | 'MISSING' | 'DAMAGED' | 'STOPPED' | 'AWAY' | 'UNKNOWN';
+  State?: 'OK' | 'BEHIND' | 'INCOMPLETE' | 'LACKS_RECORDS' | 'MISSING' | 'DAMAGED' | 'STOPPED' | 'AWAY' | 'UNKNOWN';
 }
 
 interface Partitions {

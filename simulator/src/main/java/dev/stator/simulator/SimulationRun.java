@@ -3,10 +3,12 @@ package dev.stator.simulator;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.AtRestChecker;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
+import dev.stator.simulator.check.HealedRecordsChecker;
 import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
 import dev.stator.simulator.check.ProgressChecker;
@@ -17,6 +19,7 @@ import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.cluster.Versions;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
@@ -47,6 +50,7 @@ import java.util.function.BooleanSupplier;
  * CALM    no more faults; clients go on; after a while nothing may fail any more
  * QUIET   clients stop; every replica catches up
  * CHECK   everything is read once more, and all checkers have their say
+ * DISKS   in some histories with streams, all disks are replaced in turn, and a reader comes late
  * </pre>
  */
 public final class SimulationRun {
@@ -68,6 +72,7 @@ public final class SimulationRun {
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
 
     private static final int WAITS_BESIDE_MOVES_MAX = 10;
+    private static final int DISKS_REPLACED_ONE_IN = 2;
 
     /** Of a table that is split; one with indexes begins with more. */
     private static final int PARTITIONS_MAX = 10;
@@ -306,6 +311,7 @@ public final class SimulationRun {
         }
         large.ifPresent(LargeCluster::awaitHealing);
         settle(reader);
+        checkHealedRecords();
         large.ifPresent(LargeCluster::measureRest);
         checkers.checkLinearizability();
         if (swarm.transacted() && !simulation.stopped()) {
@@ -415,6 +421,50 @@ public final class SimulationRun {
         awaitBesideMoves(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
         AtRestChecker.unsettled(cluster)
                 .ifPresent(what -> checkers.violations().add("at rest", what));
+    }
+
+    private void checkHealedRecords() {
+        if (!streamed
+                || simulation.stopped()
+                || cluster.setup().usual().snapshotLevel() < FeatureLevel.HEALED_STREAMS) {
+            return;
+        }
+        awaitBesideMoves(() -> HealedRecordsChecker.isHealed(cluster), QUIET_NANOS_MAX);
+        HealedRecordsChecker.check(cluster, checkers.violations());
+        boolean replacesDisks =
+                options.bug() == PlantedBug.NONE
+                        ? seed % DISKS_REPLACED_ONE_IN == 0 && large.isEmpty() && !swarm.bulk()
+                        : options.bug() == PlantedBug.SKIP_HEALED_RECORD;
+        if (replacesDisks
+                && cluster.nodes().stream().allMatch(node -> node.isRunning() && !node.damaged())) {
+            List.copyOf(cluster.nodes()).forEach(this::replaceDisk);
+            checkers.streams().readAgain();
+            readStreams(Optional.empty());
+        }
+    }
+
+    /** Replaces a disk, and waits no longer than an operator who asks for the cluster's health. */
+    private void replaceDisk(SimulatedNode node) {
+        if (simulation.stopped() || node.replicas().isEmpty()) {
+            return;
+        }
+        simulation.note(node.name() + " gets a new disk in its turn");
+        simulation.happened(RareEvent.DISK_REPLACED_IN_TURN);
+        node.crash(SimulatedNode.Crash.POWER);
+        node.wipe();
+        Invariants.check(node.replaceDisk(), "all other nodes run");
+        node.start();
+        awaitBesideMoves(() -> node.isRunning() && isHealthy(), SETTLING_NANOS_MAX);
+        if (!simulation.stopped()) {
+            checkers.progress().checkCaughtUp(cluster, groups());
+            HealedRecordsChecker.check(cluster, checkers.violations());
+        }
+    }
+
+    private boolean isHealthy() {
+        return HealedRecordsChecker.isHealed(cluster)
+                && ProgressChecker.unserved(cluster, groups()).isEmpty()
+                && ReplicasEqualChecker.lagging(cluster, groups()).isEmpty();
     }
 
     /** Replicas move at a bounded rate, so the time begins anew while members change. */

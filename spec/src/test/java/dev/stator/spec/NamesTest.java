@@ -35,6 +35,7 @@ class NamesTest {
                     "dev.stator.core.node.snapshot.",
                     "dev.stator.core.node.report.",
                     "dev.stator.core.node.hosting.",
+                    "dev.stator.core.node.healing.",
                     "dev.stator.core.partition.",
                     "dev.stator.core.transactions.",
                     "dev.stator.core.metadata.",
@@ -60,7 +61,8 @@ class NamesTest {
                     "Metadata",
                     "Parts",
                     "Archiving",
-                    "Spooling");
+                    "Spooling",
+                    "Healing");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");

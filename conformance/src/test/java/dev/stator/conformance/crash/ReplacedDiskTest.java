@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -86,6 +88,45 @@ class ReplacedDiskTest {
                             .ignoreExceptionsInstanceOf(SdkException.class)
                             .until(() -> TABLE.storedKeys(client), keys -> !keys.isEmpty());
             assertThat(stored).containsAll(writers.acknowledged());
+        } finally {
+            cluster.stop();
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void aLateConsumerGetsEveryRecordAfterAllDisksWereReplacedInTurn() throws Exception {
+        ThreeProcesses cluster = new ThreeProcesses(directory);
+        FedTable fed = new FedTable(TABLE);
+        try {
+            for (String name : ThreeProcesses.NAMES) {
+                cluster.start(name);
+            }
+            cluster.onceItServes(_ -> {
+                try (DynamoDbClient retrying = cluster.clientBuilder("alpha").build()) {
+                    fed.create(retrying);
+                }
+            });
+            Set<String> acknowledged = new HashSet<>();
+            for (String name : ThreeProcesses.NAMES) {
+                Writers writers = new Writers(TABLE, cluster, 1, name, cluster::client);
+                try {
+                    writers.awaitMore(WRITES, ThreeProcesses.NAMES);
+                    cluster.kill(name);
+                    delete(directory.resolve(name));
+                    cluster.startWithNewDisk(name);
+                } finally {
+                    writers.stop();
+                }
+                acknowledged.addAll(writers.acknowledged());
+                assertThat(cluster.tool("admin", "health", "--replicas", "--wait", "120"))
+                        .startsWith("healthy");
+            }
+            try (DynamoDbClient client = cluster.clientBuilder("alpha").build()) {
+                assertThat(fed.streamed(cluster, client))
+                        .containsAll(acknowledged)
+                        .doesNotHaveDuplicates();
+            }
         } finally {
             cluster.stop();
         }

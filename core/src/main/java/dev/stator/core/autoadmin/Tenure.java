@@ -27,6 +27,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.HealingMessage.NeedTold;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
@@ -220,6 +221,7 @@ final class Tenure {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageTold answer -> context.usage().told(from, answer);
+            case NeedTold answer -> nodes.told(answer);
             case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {

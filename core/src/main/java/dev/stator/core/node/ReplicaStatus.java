@@ -25,6 +25,7 @@ import java.util.SequencedMap;
  * @param whole whether it has its items
  * @param damaged whether it knows of damage in its items that is not repaired yet, or its store is
  *     being salvaged
+ * @param lacksRecords whether it may lack stream records that it can fetch from other nodes
  * @param indexLags how far each global secondary index is behind this partition; known only on the
  *     leader
  * @param expired what time to live has deleted; known only on the leader
@@ -46,6 +47,7 @@ public record ReplicaStatus(
         boolean stopped,
         boolean whole,
         boolean damaged,
+        boolean lacksRecords,
         SequencedMap<TableId, Propagator.Lag> indexLags,
         ExpiredItems expired,
         long timestampsAheadMillis,
@@ -59,6 +61,9 @@ public record ReplicaStatus(
         }
         if (damaged) {
             return ReplicaReport.Content.DAMAGED;
+        }
+        if (lacksRecords) {
+            return ReplicaReport.Content.LACKS_RECORDS;
         }
         return whole ? ReplicaReport.Content.WHOLE : ReplicaReport.Content.INCOMPLETE;
     }
@@ -78,7 +83,7 @@ public record ReplicaStatus(
         return new ReplicaReport(group, content(), leaderBallot, leading);
     }
 
-    static ReplicaStatus of(HostedReplica replica) {
+    static ReplicaStatus of(HostedReplica replica, boolean lacksRecords) {
         ReplicationGroup group = replica.group();
         return new ReplicaStatus(
                 group.id(),
@@ -92,6 +97,7 @@ public record ReplicaStatus(
                 replica.stopped(),
                 replica.isUsable(),
                 replica.storage().mayBeDamaged(),
+                lacksRecords,
                 replica.indexes().lags(),
                 replica.partition().expiredItems(),
                 replica.partition().timestampsAheadMillis(),

@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.healing.RecordHealer;
 import dev.stator.core.node.hosting.HostedReplicas;
 import dev.stator.core.node.leadership.HandOver;
 import dev.stator.core.node.port.SpoolPort;
@@ -47,6 +48,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     final Snapshots snapshots;
     final HostedReplicas replicas;
     final HandOver handOver;
+    final RecordHealer healer;
     final @Nullable Scrubber scrubber;
     final @Nullable Bases bases;
     private final Backlogs backlogs;
@@ -66,6 +68,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
         this.replicas =
                 new HostedReplicas(shard, this, ownership, snapshots.receiver(), reports.routes());
         this.handOver = new HandOver(shard, replicas.all());
+        this.healer = new RecordHealer(shard, replicas);
         SpoolPort spool = shard.spool();
         this.bases = spool == null ? null : new Bases(shard, spool, replicas.byGroup());
         this.scrubber =
@@ -87,6 +90,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
         removed.clear();
         splits.advance();
         splitRequests.advance();
+        healer.advance();
         if (scrubber != null) {
             scrubber.advance();
         }
@@ -127,6 +131,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     @Override
     public void joined(HostedReplica replica) {
         replicas.joined(replica);
+        healer.examine(replica);
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.HealingMessage;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
@@ -123,6 +124,7 @@ public final class StorageShard {
                     replicas.member(split.group())
                             .ifPresent(replica -> parts.splitRequests.take(replica, from, split));
             case IndexMessage index -> onIndexMessage(from, index);
+            case HealingMessage healing -> parts.healer.onMessage(from, healing);
             case Message.Scrub(var scrub) ->
                     scrubber().ifPresent(each -> each.onMessage(from, scrub));
             case SnapshotMessage snapshot ->
@@ -306,6 +308,7 @@ public final class StorageShard {
             shard.checkpoints().onTick(now);
         }
         parts.snapshots.onTick(replicas.all());
+        parts.healer.onTick();
         if (parts.scrubber != null) {
             parts.scrubber.onTick();
         }
@@ -326,6 +329,7 @@ public final class StorageShard {
         boolean busy =
                 !shard.checkpoints().isEmpty()
                         || !parts.snapshots.isIdle()
+                        || !parts.healer.isIdle()
                         || (parts.scrubber != null && !parts.scrubber.isIdle())
                         || (parts.bases != null && !parts.bases.isIdle())
                         || parts.reports.routes().hasNews();
@@ -392,7 +396,11 @@ public final class StorageShard {
     /** Returns the status of every replica, for metrics, tests and checkers. */
     public List<ReplicaStatus> status(long now) {
         shard.beginEvent(now);
-        return replicas.all().stream().map(ReplicaStatus::of).toList();
+        return replicas.all().stream().map(this::statusOf).toList();
+    }
+
+    private ReplicaStatus statusOf(HostedReplica replica) {
+        return ReplicaStatus.of(replica, parts.healer.lacksRecords(replica));
     }
 
     /**
@@ -413,7 +421,7 @@ public final class StorageShard {
     /** Returns the status of the group's replica, if the shard has one. */
     public Optional<ReplicaStatus> status(GroupId group, long now) {
         shard.beginEvent(now);
-        return Optional.ofNullable(replicas.find(group)).map(ReplicaStatus::of);
+        return Optional.ofNullable(replicas.find(group)).map(this::statusOf);
     }
 
     /**

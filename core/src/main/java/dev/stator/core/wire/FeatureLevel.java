@@ -122,6 +122,9 @@ public final class FeatureLevel {
     /** Auto-admin tells of the heat of partitions over time. */
     public static final int HEAT_MAP = 9;
 
+    /** Replicas fetch the stream records that they lack from other nodes. */
+    public static final int HEALED_STREAMS = 10;
+
     /** Canaries have a table, and nodes tell them where they listen. */
     public static final int CANARIES = 9;
 

@@ -55,6 +55,7 @@ public sealed interface Message
                 SplitMessage,
                 ThrottlingMessage,
                 CanaryMessage,
+                HealingMessage,
                 AdminMessage {
 
     /** Marks a message that a storage node gives to the shard of this group. */

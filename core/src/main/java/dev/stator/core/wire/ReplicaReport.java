@@ -27,7 +27,10 @@ public record ReplicaReport(
         DAMAGED,
         /** It takes no part in its group. */
         @Tag(3)
-        STOPPED
+        STOPPED,
+        /** It has its items, and is fetching stream records from other nodes. */
+        @Tag(value = 4, since = FeatureLevel.HEALED_STREAMS)
+        LACKS_RECORDS
     }
 
     /** What a leader knows of its group. The members include the leader. */

@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.BytesMin;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -235,6 +236,20 @@ final class ReplicationCodec {
         List<LogEntry> entries = readEntries(reader, ballot, previousLsn + 1);
         return new GroupMessage.Accept(
                 ballot, previousLsn, previousBallot, entries, committedLsn, trimLsn, incarnation);
+    }
+
+    static void write(BinaryWriter writer, LogEntry entry) {
+        ENTRY_KINDS.write(writer, entry.kind());
+        writeRelative(writer, entry.ballot(), Ballot.NONE);
+        writer.writeVarint(entry.lsn());
+        writer.writeBytes(entry.payload());
+    }
+
+    @BytesMin(ENTRY_BYTES_MIN)
+    static LogEntry readEntry(BinaryReader reader) {
+        LogEntry.Kind kind = ENTRY_KINDS.read(reader);
+        Ballot ballot = readRelative(reader, Ballot.NONE);
+        return new LogEntry(reader.readVarint(), ballot, kind, reader.readByteArray());
     }
 
     static void writeEntries(

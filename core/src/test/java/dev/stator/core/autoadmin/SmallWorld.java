@@ -20,6 +20,8 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GroupRanges;
+import dev.stator.core.wire.HealingMessage.AskNeed;
+import dev.stator.core.wire.HealingMessage.NeedTold;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
@@ -197,6 +199,9 @@ public final class SmallWorld {
 
     /** The founders that auto-admins get when they start. */
     public List<ClusterNode> founders = SampleTables.NODES;
+
+    /** The nodes whose replicas still fetch stream records. */
+    public List<NodeId> lackRecords = List.of();
 
     /** The feature level that all nodes offer. */
     public int offeredLevel = FeatureLevel.HIGHEST;
@@ -383,6 +388,8 @@ public final class SmallWorld {
                                 envelope.from(),
                                 new PartitionAnswer(call.callId(), response)));
             }
+            case AskNeed ask ->
+                    reply(envelope, new NeedTold(ask.callId(), lackRecords.contains(host.node)));
             case HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 GroupId group = descriptor.group();
                 assertThat(store.wasGiven(group)).as("hosted before it was committed").isTrue();

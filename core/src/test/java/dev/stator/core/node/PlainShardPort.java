@@ -1,6 +1,7 @@
 package dev.stator.core.node;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.node.port.HealingPort;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SplitLimits;
@@ -27,6 +28,11 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default void disownDamage(StoreRanges damage) {}
+
+    @Override
+    default HealingPort healing() {
+        return PlainHealingPort.WITHOUT_GAPS;
+    }
 
     @Override
     default long logKeptUntilMillis() {

@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.port.HealingPort;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SnapshotView;
@@ -120,6 +121,7 @@ public final class ShardEffects implements PlainShardPort {
     public final List<Runnable> backlogReads = new ArrayList<>();
     public final List<LogEntry> backlog = new ArrayList<>();
     public boolean backlogHasRoom;
+    public HealingPort healing = PlainHealingPort.WITHOUT_GAPS;
     StoreRanges damage = StoreRanges.NONE;
     final List<StoreRanges> disowned = new ArrayList<>();
     public final List<ReplicaRecord> logged = new ArrayList<>();
@@ -208,6 +210,11 @@ public final class ShardEffects implements PlainShardPort {
     public IncomingFile newStoreFile(Runnable failed) {
         files.add(new ScriptedFile(failed));
         return files.getLast();
+    }
+
+    @Override
+    public HealingPort healing() {
+        return healing;
     }
 
     @Override

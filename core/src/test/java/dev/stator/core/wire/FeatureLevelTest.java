@@ -46,6 +46,7 @@ class FeatureLevelTest {
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
                     "DescribeDiagnostics AdminResponse.Diagnostics ForwardedRead ForwardedWrite AdminResponse.Answered"
+                            + " RecordsWanted RecordsFound AskNeed NeedTold"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics");
 
     private static int latestIn(Message message) {
@@ -58,6 +59,9 @@ class FeatureLevelTest {
         }
         if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {
             return FeatureLevel.HELD_COPIES;
+        }
+        if (text.contains("Content.LACKS_RECORDS")) {
+            return FeatureLevel.HEALED_STREAMS;
         }
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;

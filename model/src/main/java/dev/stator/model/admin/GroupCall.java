@@ -39,6 +39,8 @@ public sealed interface GroupCall<A> extends OperatorCall<A> {
         BEHIND,
         /** It waits for its items. */
         INCOMPLETE,
+        /** It has its items, and is fetching stream records from other nodes. */
+        LACKS_RECORDS,
         /** Its node has no replica of the group. */
         MISSING,
         DAMAGED,

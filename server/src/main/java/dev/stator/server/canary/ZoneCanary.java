@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * Makes the calls of a zone's canary while this node runs it. Each endpoint has two virtual
  * threads: one probes an item, and one runs the other checks less often.
  *
- * <p>The table has no stream, because its records would keep a drained node from being removed for
- * a day. Transactions are checked once a client has made the cluster create its ledger.
+ * <p>The table has no stream, because its records would take disk space for a day. Transactions are
+ * checked once a client has made the cluster create its ledger.
  */
 final class ZoneCanary {
     private static final Logger LOG = LoggerFactory.getLogger(ZoneCanary.class);

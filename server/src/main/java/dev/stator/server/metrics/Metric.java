@@ -208,6 +208,10 @@ public enum Metric {
             GAUGE,
             "stator_replicas_damaged{node}",
             "Replicas with damage that is not repaired yet."),
+    REPLICAS_LACKING_RECORDS(
+            GAUGE,
+            "stator_replicas_lacking_stream_records{node}",
+            "Replicas that are still copying stream records from other nodes."),
     REPLICAS_LEADERLESS(
             GAUGE,
             "stator_replicas_leaderless{node}",

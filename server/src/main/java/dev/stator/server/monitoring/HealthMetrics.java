@@ -28,6 +28,7 @@ final class HealthMetrics {
             all.add(Metric.REPLICAS_MISSING, missing, name);
             all.add(Metric.REPLICAS_DAMAGED, node.count(ReplicaStatus::damaged), name);
             all.add(Metric.REPLICAS_LEADERLESS, node.count(each -> !hearing.hasLeader(each)), name);
+            all.add(Metric.REPLICAS_LACKING_RECORDS, node.count(ReplicaStatus::lacksRecords), name);
             all.add(Metric.QUORUM, watch.hasQuorum(), name);
             all.add(Metric.NODES_UNHEARD, hearing.names(false).size(), name);
             all.add(Metric.DISK_FULL, full.contains(name), name);

@@ -72,7 +72,7 @@ public record OwnReplicas(
         int leads = 0;
         for (ReplicaStatus replica : replicas) {
             switch (replica.content()) {
-                case WHOLE -> whole++;
+                case WHOLE, LACKS_RECORDS -> whole++;
                 case INCOMPLETE ->
                         whole += replica.configuration().all().contains(logReplica) ? 1 : 0;
                 case DAMAGED, STOPPED -> damaged++;

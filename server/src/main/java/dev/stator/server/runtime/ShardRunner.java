@@ -6,6 +6,7 @@ import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
+import dev.stator.core.node.port.HealingPort;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
@@ -500,6 +501,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     @Override
+    public HealingPort healing() {
+        return node.changes().healing();
+    }
+
+    @Override
     public long logKeptUntilMillis() {
         return node.changes().keptUntilMillis();
     }
@@ -509,9 +515,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
         Read reading =
                 () -> {
-                    long completeFrom =
-                            node.changes()
-                                    .read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
+                    ChangeVisitor visitor = ChangeVisitor.of(collector);
+                    long completeFrom = node.changes().read(group, afterLsn, toLsn, visitor);
                     loop.execute(() -> then.accept(completeFrom));
                 };
         node.readers().scan(CHANGE_LOG_LANE, CHANGE_LOG_LANE, () -> read(reading, _ -> {}));

@@ -13,6 +13,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaReport;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.TableChange;
@@ -278,6 +279,11 @@ final class ReleasedMessages {
 
     private static int ofResponse(AdminResponse response) {
         return switch (response) {
+            case AdminResponse.Replicas(var reports)
+                    when reports.stream()
+                            .anyMatch(report ->
+                                    report.content() == ReplicaReport.Content.LACKS_RECORDS) ->
+                    UNRELEASED;
             case AdminResponse.Table _,
                     AdminResponse.TableNames _,
                     AdminResponse.Policy _,

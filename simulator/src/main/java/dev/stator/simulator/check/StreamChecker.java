@@ -69,6 +69,11 @@ public final class StreamChecker implements CommittedWrites {
         images.forEach((key, known) -> earlierChanges.put(key, known.size() - 1));
     }
 
+    /** Another reader begins, and must be told everything as well. */
+    public void readAgain() {
+        told.clear();
+    }
+
     /** Returns how many changes precede the first record of an item. */
     private int untold(ByteBuffer key, Image was, Image is) {
         List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);

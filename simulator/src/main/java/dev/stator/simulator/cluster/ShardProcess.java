@@ -6,6 +6,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
+import dev.stator.core.node.port.HealingPort;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardSetup;
@@ -438,13 +439,13 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         }
     }
 
-    private boolean forgetsChangesOf(GroupId group) {
-        return process.node().bug() == PlantedBug.FORGET_CHANGES_OF_OTHERS
-                && status(group).isEmpty();
-    }
-
     private boolean forgetsLostChanges() {
         return process.node().bug() == PlantedBug.FORGET_LOST_CHANGES;
+    }
+
+    @Override
+    public HealingPort healing() {
+        return process.changes().healing();
     }
 
     @Override
@@ -455,7 +456,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public void readLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
-        if (forgetsChangesOf(group)) {
+        if (process.node().bug() == PlantedBug.FORGET_CHANGES_OF_OTHERS
+                && status(group).isEmpty()) {
             read(() -> NOT_IN_LOG, then::accept, _ -> {});
             return;
         }

@@ -27,6 +27,7 @@ import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.archive.spool.ClockFile;
+import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.SimulatedDisk;
@@ -259,6 +260,11 @@ public final class SimulatedNode {
     /** The same of one group. */
     public Optional<ReplicaStatus> replica(GroupId group) {
         return process == null || !process.started() ? Optional.empty() : process.status(group);
+    }
+
+    /** This node's change log; none where it is down. */
+    public Optional<ChangeLog> changes() {
+        return Optional.ofNullable(process).map(NodeProcess::changes);
     }
 
     /** This node's MemDS; none where it is down. */

@@ -46,6 +46,8 @@ public enum RareEvent {
     RANGE_REPAIRED("a replica replaces a damaged range by another member's rows"),
     DAMAGE_FORGOTTEN("a store forgets damage to keys of no replica"),
     DIRECTORY_WIPED("a machine's directory is emptied"),
+    DISK_REPLACED_IN_TURN(
+            "a disk is replaced as soon as the cluster is healthy after the last one"),
     DISK_REPLACED("a machine gets a new disk in the place of one that was emptied"),
     WIPED_NODE_REFUSED("a node with an emptied directory is not taken for the old one"),
     DISK_RESTORED("a machine's disk is put back to an older copy"),

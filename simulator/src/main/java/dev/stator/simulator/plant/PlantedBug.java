@@ -37,6 +37,7 @@ public enum PlantedBug {
             "after a crash or a snapshot the change log does not know what it has lost"),
     FORGET_CHANGES_OF_OTHERS(
             "a node that is no member of a group any more does not tell what it has kept of it"),
+    SKIP_HEALED_RECORD("the stream records that a node sends to heal another lack their first one"),
     SWAP_IN_ONE_STEP("members are exchanged by a majority of the new ones alone"),
     VOTE_THOUGH_REMOVED("a node that was removed from a group, and has forgotten its log, votes"),
     COUNT_FORMER_MEMBERS("a leader goes on counting the leases that former members grant"),
@@ -92,6 +93,7 @@ public enum PlantedBug {
     public boolean needsStreams() {
         return this == FORGET_LOST_CHANGES
                 || this == FORGET_CHANGES_OF_OTHERS
+                || this == SKIP_HEALED_RECORD
                 || this == SKIP_RECORDS_AT_SPLIT
                 || needsRollOver();
     }
@@ -173,6 +175,7 @@ public enum PlantedBug {
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
             case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
             case SKIP_INDEX_CHANGE -> new Rewriting.SkipsIndexChanges();
+            case SKIP_HEALED_RECORD -> new Rewriting.SkipsHealedRecords();
             case SKIP_SWEEP -> new Rewriting.ListsNoEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();

@@ -5,6 +5,7 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.HealingMessage.RecordsFound;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
@@ -109,6 +110,25 @@ final class Rewriting {
                     new LogEntry(
                             last.lsn(), last.ballot(), LogEntry.Kind.BALLOT_START, new byte[0]));
             return kept;
+        }
+    }
+
+    /** Each page of stream records for another node lacks its first entry. */
+    static final class SkipsHealedRecords implements ShardPlant {
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            if (!(envelope.message() instanceof RecordsFound found) || found.entries().size() < 2) {
+                return envelope;
+            }
+            return new Envelope(
+                    envelope.from(),
+                    envelope.to(),
+                    new RecordsFound(
+                            found.callId(),
+                            found.group(),
+                            found.afterLsn(),
+                            found.entries().subList(1, found.entries().size()),
+                            found.readToLsn()));
         }
     }
 

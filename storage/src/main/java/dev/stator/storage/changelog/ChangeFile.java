@@ -27,12 +27,25 @@ record ChangeFile(
     private static final long MAGIC = 0x53544154_4F434C47L; // "STATOCLG"
     static final int FORMAT_VERSION = 1;
 
-    /** A file that is sealed never changes; another one grows by sections. */
-    record Name(long number, boolean sealed) implements Comparable<Name> {
+    /**
+     * A file that is sealed never changes; another one grows by sections.
+     *
+     * @param healed whether it is one of the {@link HealedFiles}, all of which are sealed
+     */
+    record Name(long number, boolean sealed, boolean healed) implements Comparable<Name> {
+        private static final String HEALED_SUFFIX = ".healed";
         private static final String SEALED_SUFFIX = ".sealed";
         private static final String OPEN_SUFFIX = ".open";
         private static final String UNFINISHED_SUFFIX = ".new";
         private static final int DIGITS = 12;
+
+        Name(long number, boolean sealed) {
+            this(number, sealed, false);
+        }
+
+        private static String suffix(boolean sealed, boolean healed) {
+            return healed ? HEALED_SUFFIX : sealed ? SEALED_SUFFIX : OPEN_SUFFIX;
+        }
 
         static boolean isUnfinished(String file) {
             return file.endsWith(UNFINISHED_SUFFIX);
@@ -40,10 +53,15 @@ record ChangeFile(
 
         /** Fails where no such file belongs to a change log. */
         static Name parse(String file) throws IOException {
-            boolean sealed = file.endsWith(SEALED_SUFFIX);
-            int end = file.length() - (sealed ? SEALED_SUFFIX : OPEN_SUFFIX).length();
+            boolean healed = file.endsWith(HEALED_SUFFIX);
+            boolean sealed = healed || file.endsWith(SEALED_SUFFIX);
+            int end = file.length() - suffix(sealed, healed).length();
             try {
-                Name name = new Name(Long.parseLong(file.substring(0, Math.max(0, end))), sealed);
+                Name name =
+                        new Name(
+                                Long.parseLong(file.substring(0, Math.max(0, end))),
+                                sealed,
+                                healed);
                 if (name.toString().equals(file)) {
                     return name;
                 }
@@ -67,7 +85,7 @@ record ChangeFile(
             String digits = Long.toString(number);
             return "0".repeat(Math.max(0, DIGITS - digits.length()))
                     + digits
-                    + (sealed ? SEALED_SUFFIX : OPEN_SUFFIX);
+                    + suffix(sealed, healed);
         }
 
         /** The format of its records. */
@@ -78,6 +96,16 @@ record ChangeFile(
         void writeHeader(DiskFile file, UUID node, int version) throws IOException {
             file.write(new FileHeader(MAGIC, version, sealed, node, number).encode(), 0);
         }
+    }
+
+    static ChangeFile sealed(Name name, long sizeBytes, SectionWriter.Section section) {
+        return new ChangeFile(
+                name,
+                1,
+                sizeBytes,
+                section.index(),
+                section.oldestMillis(),
+                section.newestMillis());
     }
 
     /**

@@ -59,6 +59,11 @@ final class ChangeFiles {
                 : null;
     }
 
+    /** Opens a file that the caller keeps from being deleted meanwhile. */
+    synchronized DiskFile openHealed(ChangeFile.Name name) throws IOException {
+        return disk.open(name.toString());
+    }
+
     synchronized List<ChangeFile> all() {
         return List.copyOf(files);
     }

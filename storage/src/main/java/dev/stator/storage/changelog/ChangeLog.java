@@ -1,5 +1,6 @@
 package dev.stator.storage.changelog;
 
+import dev.stator.core.node.port.HealingPort;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Each block says which LSN its group's log had reached before it. So a reader sees what is
  * missing, whatever the reason: a file deleted with age, a damaged block, a snapshot in the place
  * of entries. Before the last file goes that knows a group, a mark with its last LSN is written
- * into the newest.
+ * into the newest. Entries from other nodes fill such gaps; they are in {@link HealedFiles}.
  *
  * <h2>Threads</h2>
  *
@@ -66,6 +68,8 @@ public final class ChangeLog implements AutoCloseable {
     private final ChangeLogOptions options;
     private final Consumer<String> onLoss;
     private final ChangeFiles files;
+    private final HealedFiles healed;
+    private final Healing healing;
     private final GivenEntries given = new GivenEntries();
     private final Set<String> damage = ConcurrentHashMap.newKeySet();
     private final AtomicLong filesOverBudget = new AtomicLong();
@@ -88,6 +92,8 @@ public final class ChangeLog implements AutoCloseable {
         this.options = options;
         this.onLoss = onLoss;
         this.files = new ChangeFiles(disk);
+        this.healed = new HealedFiles(files, node);
+        this.healing = new Healing(this);
     }
 
     /**
@@ -133,6 +139,12 @@ public final class ChangeLog implements AutoCloseable {
         }
         for (ChangeFile.Name name : names) {
             lastNumber = name.number();
+            if (name.healed()) {
+                loadHealed(name);
+            }
+        }
+        names.removeIf(ChangeFile.Name::healed);
+        for (ChangeFile.Name name : names) {
             if (!name.sealed() && names.contains(new ChangeFile.Name(name.number(), true))) {
                 deleteReplaced(name);
             } else {
@@ -147,6 +159,16 @@ public final class ChangeLog implements AutoCloseable {
     private FileScan.Result scan(ChangeFile.Name name) throws IOException {
         try (DiskFile file = disk.open(name.toString())) {
             return FileScan.scan(file, name, name.format(node));
+        }
+    }
+
+    private void loadHealed(ChangeFile.Name name) throws IOException {
+        FileScan.Result found = scan(name);
+        if (found.clean()) {
+            healed.add(found.file());
+        } else {
+            onLoss.accept(name + " is damaged, and its changes are copied from other nodes again");
+            disk.delete(name.toString());
         }
     }
 
@@ -246,10 +268,15 @@ public final class ChangeLog implements AutoCloseable {
         }
         for (ChangeFile file : files.all().reversed()) {
             if (file.index().hasEntries()) {
-                return file.newestMillis() + options.retentionMillis();
+                return Math.max(file.newestMillis(), healed.newestMillis())
+                        + options.retentionMillis();
             }
         }
-        return 0;
+        return healed.count() == 0 ? 0 : healed.newestMillis() + options.retentionMillis();
+    }
+
+    public HealingPort healing() {
+        return healing;
     }
 
     /** The last LSN of each group that was given or begun. */
@@ -282,8 +309,10 @@ public final class ChangeLog implements AutoCloseable {
      */
     public SortedSet<String> check(IntPredicate goesOn) throws IOException {
         SortedSet<String> found = new TreeSet<>();
-        for (ChangeFile file : files.all()) {
-            try (DiskFile opened = files.open(file.name())) {
+        for (ChangeFile file :
+                Stream.concat(files.all().stream(), healed.all().stream()).toList()) {
+            try (DiskFile opened =
+                    file.name().healed() ? healed.open(file) : files.open(file.name())) {
                 for (int i = 0; opened != null && i < file.index().size(); i++) {
                     Block block = file.index().block(i);
                     if (BlockReader.read(opened, file.name().format(node), block) == null) {
@@ -307,12 +336,25 @@ public final class ChangeLog implements AutoCloseable {
         return files;
     }
 
+    HealedFiles healed() {
+        return healed;
+    }
+
     UUID node() {
         return node;
     }
 
+    boolean isDamaged(ChangeFile.Name file, Block block) {
+        return !damage.isEmpty() && damage.contains(file + "@" + block.offset());
+    }
+
+    int damagedBlocks() {
+        return damage.size();
+    }
+
     /** A block cannot be read. */
     void damaged(ChangeFile.Name file, Block block) {
+        healed.damaged(file, block);
         if (damage.add(file + "@" + block.offset())) {
             onLoss.accept(
                     "%s is damaged: changes of partition %d after %d and up to %d are missing"
@@ -329,6 +371,18 @@ public final class ChangeLog implements AutoCloseable {
 
     /** Makes durable what was given before the call. */
     public void flush() throws IOException {
+        flushGiven();
+        try {
+            OptionalLong healedMillis = healing.write(() -> ++lastNumber);
+            if (healedMillis.isPresent() && roomBytes() < 0) {
+                deleteOld(healedMillis.getAsLong(), _ -> true);
+            }
+        } catch (IOException e) {
+            throw fail(e);
+        }
+    }
+
+    private void flushGiven() throws IOException {
         checkSound();
         SortedMap<Long, List<KeptEntry>> entries = given.unflushed();
         if (entries.isEmpty()) {
@@ -455,13 +509,7 @@ public final class ChangeLog implements AutoCloseable {
             }
         }
         Section section = writer.end();
-        return new ChangeFile(
-                name,
-                1,
-                writer.markSynced(section),
-                section.index(),
-                section.oldestMillis(),
-                section.newestMillis());
+        return ChangeFile.sealed(name, writer.markSynced(section), section);
     }
 
     // ---- Deletion
@@ -484,7 +532,7 @@ public final class ChangeLog implements AutoCloseable {
                         .forEach(group -> given.keepLast(group, nowMillis));
             }
             if (!last.isEmpty()) {
-                flush();
+                flushGiven();
             }
             for (ChangeFile file : last) {
                 delete(file, hosted);
@@ -496,14 +544,19 @@ public final class ChangeLog implements AutoCloseable {
 
     private List<ChangeFile> takeOld(long nowMillis) throws IOException {
         List<ChangeFile> old = new ArrayList<>();
-        long bytes = sizeBytes();
+        healing.expire(nowMillis);
+        long ownBytes = sizeBytes() - healed.sizeBytes();
         for (ChangeFile file : files.all()) {
             boolean isOld = nowMillis - file.newestMillis() >= options.retentionMillis();
+            if (!isOld) {
+                healing.trim(ownBytes, file.newestMillis());
+            }
+            long bytes = ownBytes + healed.sizeBytes();
             if (!isOld && (!file.name().sealed() || bytes <= options.budgetBytes())) {
                 break;
             }
             if (!isOld) {
-                filesOverBudget.incrementAndGet();
+                goesEarly(file);
                 onLoss.accept(
                         "the changes kept take %d MiB of %d: %s goes, whose newest is %d s old"
                                 .formatted(
@@ -516,9 +569,15 @@ public final class ChangeLog implements AutoCloseable {
                 endNewest();
             }
             old.add(file);
-            bytes -= file.sizeBytes();
+            ownBytes -= file.sizeBytes();
         }
+        healing.trim(ownBytes, Long.MAX_VALUE);
         return old;
+    }
+
+    void goesEarly(ChangeFile file) {
+        filesOverBudget.incrementAndGet();
+        healing.trimmed(file.newestMillis());
     }
 
     /** Those that no later file has. */
@@ -584,16 +643,23 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     long sizeBytes() {
-        return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum();
+        return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum() + healed.sizeBytes();
     }
 
     // ----
 
     public ChangeLogStatus status() {
         List<ChangeFile> all = files.all();
-        OptionalLong oldest = all.stream().mapToLong(ChangeFile::oldestMillis).min();
+        OptionalLong oldest =
+                Stream.concat(all.stream(), Stream.ofNullable(healed.oldest()))
+                        .mapToLong(ChangeFile::oldestMillis)
+                        .min();
         return new ChangeLogStatus(
-                sizeBytes(), all.size(), oldest, filesOverBudget.get(), damage.size());
+                sizeBytes(),
+                all.size() + healed.count(),
+                oldest,
+                filesOverBudget.get(),
+                damage.size());
     }
 
     private void checkSound() throws IOException {

@@ -1,5 +1,6 @@
 package dev.stator.storage.changelog;
 
+import dev.stator.core.node.port.HealingPort.Gap;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,26 @@ final class GivenEntries {
     synchronized void clear() {
         groups.clear();
         unflushed.clear();
+    }
+
+    /**
+     * What a group has beyond its files.
+     *
+     * @param gaps those above the flushed LSN
+     */
+    record Tail(long flushedLsn, List<Gap> gaps) {}
+
+    synchronized Tail tail(long group) {
+        Group known = groups.getOrDefault(group, new Group());
+        List<Gap> gaps = new ArrayList<>();
+        long before = known.flushedLsn;
+        for (KeptEntry kept : known.unflushed) {
+            if (kept.afterLsn() > before) {
+                gaps.add(new Gap(before, kept.afterLsn()));
+            }
+            before = kept.lsn();
+        }
+        return new Tail(known.flushedLsn, gaps);
     }
 
     synchronized boolean knows(long group) {

@@ -5,6 +5,7 @@ import dev.stator.storage.changelog.BlockIndex.Block;
 import dev.stator.storage.changelog.ChangeFiles.Located;
 import dev.stator.storage.changelog.ChangeFiles.OpenFile;
 import dev.stator.storage.changelog.GivenEntries.Next;
+import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,16 @@ final class GroupReading implements AutoCloseable {
 
     long run() throws IOException {
         while (position < toLsn && !stopped) {
+            if (readHealed()) {
+                continue;
+            }
             switch (log.given().next(group, position)) {
                 case Next.Unknown _ -> {
-                    return ChangeLog.NOT_HERE;
+                    long healedLsn = log.healed().nextBegin(group, position);
+                    if (healedLsn == Long.MAX_VALUE) {
+                        return position == afterLsn ? ChangeLog.NOT_HERE : completeFromLsn;
+                    }
+                    lacks(healedLsn);
                 }
                 case Next.InFiles(long flushedLsn) -> readBlock(flushedLsn);
                 case Next.InMemory(List<KeptEntry> entries) -> {
@@ -49,6 +57,25 @@ final class GroupReading implements AutoCloseable {
             }
         }
         return completeFromLsn;
+    }
+
+    /** Returns false if no healed file continues at the position. */
+    private boolean readHealed() throws IOException {
+        Located located = log.healed().locate(group, position);
+        if (located == null) {
+            return false;
+        }
+        ChangeFile.Name name = located.file().name();
+        try (DiskFile file = located.file().file()) {
+            List<KeptEntry> entries =
+                    BlockReader.read(file, name.format(log.node()), located.block());
+            if (entries == null) {
+                log.damaged(name, located.block());
+            } else {
+                visit(entries);
+            }
+        }
+        return true;
     }
 
     private void readBlock(long flushedLsn) throws IOException {
@@ -70,7 +97,11 @@ final class GroupReading implements AutoCloseable {
     }
 
     /** What is missing at the beginning is passed over; further on the reading ends before it. */
-    private void lacks(long upToLsn) {
+    private void lacks(long gapEndLsn) {
+        long upToLsn = Math.min(gapEndLsn, log.healed().nextBegin(group, position));
+        if (upToLsn <= position) {
+            return;
+        }
         if (position > afterLsn && position > completeFromLsn) {
             visitor.endsAt(position);
             stopped = true;
@@ -88,7 +119,7 @@ final class GroupReading implements AutoCloseable {
             if (kept.afterLsn() > position) {
                 lacks(kept.afterLsn());
             }
-            if (stopped) {
+            if (stopped || kept.afterLsn() > position) {
                 return;
             }
             if (kept.lsn() > position) {

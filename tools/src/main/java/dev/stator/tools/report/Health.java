@@ -133,6 +133,11 @@ public final class Health {
         if (group.leader().isEmpty()) {
             note(Kind.NO_LEADER, "", "").add(group.group(), group.table());
         }
+        for (Replica member : group.members()) {
+            if (member.is(ReplicaState.LACKS_RECORDS)) {
+                note(Kind.LACKS_RECORDS, member.node(), "").add(group.group(), group.table());
+            }
+        }
         List<Optional<Kind>> flaws =
                 group.members().stream()
                         .filter(member -> member.role().equals("STORAGE"))
@@ -206,11 +211,12 @@ public final class Health {
                     unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
         }
         ReplicaState state = member.state().get();
-        if (state == ReplicaState.OK) {
+        if (state == ReplicaState.OK || state == ReplicaState.LACKS_RECORDS) {
             unanswering.remove(member.node()); // It has come back since the nodes were listed.
         }
         return switch (state) {
-            case OK -> member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
+            case OK, LACKS_RECORDS ->
+                    member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
             case BEHIND, INCOMPLETE, MISSING, DAMAGED, STOPPED, AWAY ->
                     Optional.of(Kind.valueOf(state.name()));
             case UNKNOWN -> Optional.of(flawByReport(member));

@@ -74,6 +74,11 @@ public final class Problem {
                 "node %s waits for items",
                 "The node is still copying the items of its replicas. Wait for it.",
                 new SameAs("ReplicasMissing")),
+        LACKS_RECORDS(
+                "node %s waits for stream records",
+                "The node is still copying stream records from other nodes.",
+                new Action(
+                        "Wait for it, and replace no other disk meanwhile. If it makes no progress, check that its disk has space and that it can reach the other nodes.")),
         BEHIND(
                 "node %s is behind the leader",
                 "The node lacks writes that were committed before the check began.",

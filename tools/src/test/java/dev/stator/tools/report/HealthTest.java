@@ -67,6 +67,14 @@ class HealthTest {
     }
 
     @Test
+    void aReplicaThatWaitsForStreamRecordsIsUnhealthyThoughItHasItsItems() {
+        assertThat(health(group(2, "a", "OK", "OK", "LACKS_RECORDS")).forPeople().lines())
+                .containsExactly(
+                        "unhealthy:",
+                        "  node c waits for stream records: 1 partition (table songs; partition 2)");
+    }
+
+    @Test
     void theWorstComesFirst() {
         Health health =
                 health(

@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.splits.SplitCoordinator;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.HealingMessage.NeedTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.GroupCall;
@@ -28,6 +29,7 @@ public final class NodeAdmin {
     private final SplitCoordinator splits;
     private final ArchiveAdmin archive;
     private final NodeListFeed feed;
+    private final NeedPoll needs;
 
     public NodeAdmin(
             AdminContext context,
@@ -38,6 +40,7 @@ public final class NodeAdmin {
         this.splits = splits;
         this.archive = archive;
         this.feed = new NodeListFeed(context, founders);
+        this.needs = new NeedPoll(context);
     }
 
     public void request(AdminRequest.AboutNodes request, Consumer<AdminResponse> reply) {
@@ -72,13 +75,19 @@ public final class NodeAdmin {
     /** A drained node's spool may have the only copies of some entries, so it uploads first. */
     private void remove(NodeCall.RemoveNode request, Consumer<AdminResponse> reply) {
         Runnable submit =
-                () -> context.submit(new RemoveNodeTask(context, archive, request, reply), reply);
+                () ->
+                        context.submit(
+                                new RemoveNodeTask(context, archive, needs, request, reply), reply);
         Optional<ClusterNode> node = context.records().nodes().named(request.nodeName());
         if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
             archive.settle(UPLOAD_NANOS_MAX, submit);
         } else {
             submit.run();
         }
+    }
+
+    public void told(NeedTold answer) {
+        needs.told(answer);
     }
 
     public void nodesChanged(NodeList nodes) {

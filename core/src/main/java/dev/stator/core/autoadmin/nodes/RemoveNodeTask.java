@@ -12,6 +12,8 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.NodeId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -19,22 +21,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Removes a node without replicas from the cluster. A storage node must stay while it has readable
- * stream records, because its successors have none from before they joined. So must one whose
- * entries wait for an archive that fails. A node that is away is removed regardless, since its
- * records cannot be read anyway.
+ * Removes a node without replicas from the cluster. A storage node must stay until its successors
+ * have its stream records, or until these expire if nobody copies them. So must one whose entries
+ * wait for an archive that fails. A node that is away is removed regardless, since its records
+ * cannot be read anyway.
  */
 final class RemoveNodeTask extends NodesTask {
     private final ArchiveAdmin archive;
+    private final NeedPoll needs;
     private final RemoveNode request;
 
     RemoveNodeTask(
             AdminContext context,
             ArchiveAdmin archive,
+            NeedPoll needs,
             RemoveNode request,
             Consumer<AdminResponse> reply) {
         super(context, reply);
         this.archive = archive;
+        this.needs = needs;
         this.request = request;
     }
 
@@ -102,7 +107,13 @@ final class RemoveNodeTask extends NodesTask {
                     new ApiError.Validation(
                             "Node '%s' does not say whether it has records of streams: try again, or stop it first"
                                     .formatted(request.nodeName())));
-        } else if (untilMillis > context().wallMillis()) {
+        } else if (untilMillis <= context().wallMillis()) {
+            remove(before, node);
+        } else if (areAllStreamsHealed()) {
+            needs.ask(
+                    node.node(),
+                    needy -> needy.ifPresentOrElse(this::refuseFor, () -> remove(before, node)));
+        } else {
             fail(
                     new ApiError.Validation(
                             "Node '%s' has records of streams, which can be read until %s: remove it then, or stop it first to give them up"
@@ -110,8 +121,23 @@ final class RemoveNodeTask extends NodesTask {
                                             request.nodeName(),
                                             Instant.ofEpochMilli(untilMillis)
                                                     .truncatedTo(ChronoUnit.SECONDS))));
-        } else {
-            remove(before, node);
         }
+    }
+
+    /** The stream of a deleted table has no replicas that could fetch its records. */
+    private boolean areAllStreamsHealed() {
+        return records().level() >= FeatureLevel.HEALED_STREAMS
+                && tables().dropped().isEmpty()
+                && tables().all().stream()
+                        .noneMatch(record ->
+                                record.status() == TableStatus.DELETING
+                                        && !record.streams().isEmpty());
+    }
+
+    private void refuseFor(NodeId needy) {
+        fail(
+                new ApiError.Validation(
+                        "Node '%s' has stream records that node '%s' may still lack: remove it when 'stator admin health --replicas' says healthy, or stop it first to give them up"
+                                .formatted(request.nodeName(), context().name(needy))));
     }
 }

@@ -136,6 +136,8 @@ public interface ShardPort {
      */
     long logKeptUntilMillis();
 
+    HealingPort healing();
+
     /** A node keeps entries for lagging members for this long. */
     Duration BACKLOG_KEPT = Duration.ofHours(1);
 

@@ -88,7 +88,9 @@ final class GroupListing {
         return group.leader().isEmpty()
                 || group.members().stream()
                         .anyMatch(member ->
-                                member.is(ReplicaState.BEHIND) || member.is(ReplicaState.MISSING));
+                                member.is(ReplicaState.BEHIND)
+                                        || member.is(ReplicaState.LACKS_RECORDS)
+                                        || member.is(ReplicaState.MISSING));
     }
 
     private void surveyAgain(List<GroupReport> groups, GroupSurvey first) {

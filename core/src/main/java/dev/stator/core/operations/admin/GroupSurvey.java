@@ -101,7 +101,10 @@ final class GroupSurvey {
             boolean keepsUp =
                     leader.leading().lastLsn() - lag.missingEntries() >= goalLsn
                             && (own == null || own.leaderBallot().equals(leader.ballot()));
-            if (!keepsUp && (state == ReplicaState.OK || state == ReplicaState.UNKNOWN)) {
+            if (!keepsUp
+                    && (state == ReplicaState.OK
+                            || state == ReplicaState.LACKS_RECORDS
+                            || state == ReplicaState.UNKNOWN)) {
                 state = ReplicaState.BEHIND;
             }
             long missing =
@@ -146,6 +149,7 @@ final class GroupSurvey {
         return switch (report.content()) {
             case WHOLE -> ReplicaState.OK;
             case INCOMPLETE -> role == Member.Role.LOG ? ReplicaState.OK : ReplicaState.INCOMPLETE;
+            case LACKS_RECORDS -> ReplicaState.LACKS_RECORDS;
             case DAMAGED -> ReplicaState.DAMAGED;
             case STOPPED -> ReplicaState.STOPPED;
         };
@@ -156,7 +160,7 @@ final class GroupSurvey {
             String node, Member.Role role, long missing, ReplicaState state) {
         long atLeast =
                 switch (state) {
-                    case OK, DAMAGED, UNKNOWN -> 0;
+                    case OK, LACKS_RECORDS, DAMAGED, UNKNOWN -> 0;
                     case BEHIND, INCOMPLETE, MISSING, STOPPED, AWAY -> 1;
                 };
         return new Replica(node, role.name(), Math.max(missing, atLeast), Optional.of(state));

@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin.nodes;
 
 import static dev.stator.core.metadata.SampleTables.MEMBERS;
 import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,10 +10,12 @@ import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.DeleteTable;
 import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.HealingMessage.NeedTold;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.model.admin.NodeCall.DrainNode;
@@ -66,8 +69,28 @@ class NodeRemovalTest {
     }
 
     @Test
-    void itStaysWhileRecordsOfStreamsCanBeReadThere() {
+    void itStaysUntilEveryReplicaHasItsStreamRecords() {
         createTableWithStream();
+        world.changesKeptUntilMillis = world.wallMillis() + 600_000;
+        world.lackRecords = List.of(NODE_B);
+        assertThat(removal()).contains("'delta' has stream records that node");
+        world.lackRecords = List.of();
+        world.isLost =
+                envelope ->
+                        envelope.message() instanceof NeedTold
+                                && envelope.from().node().equals(NODE_B);
+        assertThat(removal()).contains("'delta' has stream records that node");
+        world.isLost = _ -> false;
+        assertThat(removal()).doesNotContain("delta");
+    }
+
+    @Test
+    void itStaysWhileRecordsOfADeletedTableCanBeReadThere() {
+        createTableWithStream();
+        world.run(1_000);
+        assertThat(world.ask(new DeleteTable(wanted("orders").accountId(), "orders")))
+                .isInstanceOf(AdminResponse.Table.class);
+        world.run(1_000);
         world.changesKeptUntilMillis = world.wallMillis() + 60_000;
         assertThat(removal()).contains("'delta' has records of streams, which can be read until");
 

@@ -1,0 +1,30 @@
+package dev.stator.core.node.port;
+
+import dev.stator.core.wire.HealingMessage.DatedEntry;
+import dev.stator.replication.GroupId;
+import java.util.List;
+
+/** Shows the gaps of a node's change log, and fills them. No call reads or writes a file. */
+public interface HealingPort {
+    /** The entries above one LSN and up to another. */
+    record Gap(long afterLsn, long toLsn) {}
+
+    /** Returns the gaps below the group's last entry, in order. Expired entries are a gap too. */
+    List<Gap> gaps(GroupId group);
+
+    /** Returns a number that rises whenever damage is found, which makes a new gap. */
+    int damageCount();
+
+    /** Returns the time before which an entry has expired, or would not fit into the budget. */
+    long wantedSinceMillis(long nowMillis);
+
+    /** Returns the most time between entries that are stored together, and so expire together. */
+    long fileMillis();
+
+    /**
+     * Takes entries within a gap. They can be read after the next {@link ShardPort#flushLog}.
+     *
+     * @param afterLsn no record is missing between this LSN and the last of the entries
+     */
+    void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis);
+}

@@ -1,0 +1,36 @@
+package dev.stator.core.node;
+
+import dev.stator.core.node.port.HealingPort;
+import dev.stator.core.wire.HealingMessage.DatedEntry;
+import dev.stator.replication.GroupId;
+import java.util.List;
+
+/** A change log that lacks nothing. */
+public enum PlainHealingPort implements HealingPort {
+    WITHOUT_GAPS;
+
+    @Override
+    public List<Gap> gaps(GroupId group) {
+        return List.of();
+    }
+
+    @Override
+    public int damageCount() {
+        return 0;
+    }
+
+    @Override
+    public long wantedSinceMillis(long nowMillis) {
+        return 0;
+    }
+
+    @Override
+    public long fileMillis() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis) {
+        throw new AssertionError("there is no gap to fill");
+    }
+}

@@ -1,0 +1,193 @@
+package dev.stator.core.node.healing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.node.ShardFixture;
+import dev.stator.core.node.port.HealingPort;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.HealingMessage.AskNeed;
+import dev.stator.core.wire.HealingMessage.DatedEntry;
+import dev.stator.core.wire.HealingMessage.NeedTold;
+import dev.stator.core.wire.HealingMessage.RecordsFound;
+import dev.stator.core.wire.HealingMessage.RecordsWanted;
+import dev.stator.core.wire.Message;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A replica starts with a gap up to LSN 10. Node D is no member of its group. */
+class RecordHealerTest extends ShardFixture implements HealingPort {
+    private static final NodeId D = new NodeId(0xD, 4);
+    private static final long SECOND = 1_000_000_000;
+
+    private final List<NodeId> asked = new ArrayList<>();
+    private List<Gap> gaps = List.of(new Gap(0, 10));
+    private int damageCount;
+    private long now;
+
+    /** The node that has the records. */
+    private NodeId holder = A;
+
+    @Override
+    public List<Gap> gaps(GroupId group) {
+        return gaps;
+    }
+
+    @Override
+    public int damageCount() {
+        return damageCount;
+    }
+
+    @Override
+    public long wantedSinceMillis(long nowMillis) {
+        return 0;
+    }
+
+    @Override
+    public long fileMillis() {
+        return 1;
+    }
+
+    @Override
+    public void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis) {
+        gaps = List.of();
+    }
+
+    @BeforeEach
+    void start() {
+        effects.healing = this;
+        Ballot ballot = new Ballot(1, B);
+        var checkpoint = new GroupRecord.Checkpoint(ballot, 12, ballot, List.of());
+        shard.logged()
+                .recover(
+                        GROUP,
+                        ReplicaRecordCodec.encode(
+                                new ReplicaRecord.Hosted(replica(A, B, C), checkpoint)));
+        var records = PartitionState.Records.NONE.withOwnRows();
+        var state = new PartitionState(ballot, 0, records, Optional.empty(), SplitHistory.NONE);
+        shard.start(Map.of(GROUP.value(), new StorePosition(12, state.encode())), 0);
+        shard.onNodes(
+                Stream.of(A, D, B, C)
+                        .map(node -> new ClusterNode(node, "z", node.toString(), "", false))
+                        .toList());
+    }
+
+    private void tell(NodeId from, Message message) {
+        shard.onMessage(new Envelope(Address.storage(from), Address.storage(A), message), now);
+    }
+
+    /** Lets time pass while these nodes are up and answer. */
+    private void run(long nanos, NodeId... up) {
+        for (long end = now + nanos; now < end; now += SECOND / 10) {
+            for (NodeId node : up) {
+                tell(
+                        node,
+                        new Message.BetweenNodes(
+                                new NodeMessage.Heartbeat(1, now + 1, 0, List.of())));
+            }
+            shard.onTick(now);
+            shard.flush(now);
+            List<Envelope> sent = List.copyOf(effects.sent);
+            effects.sent.clear();
+            for (Envelope envelope : sent) {
+                if (envelope.message() instanceof RecordsWanted wanted) {
+                    answer(envelope.to().node(), wanted);
+                }
+            }
+        }
+    }
+
+    private void answer(NodeId node, RecordsWanted wanted) {
+        asked.add(node);
+        var entry =
+                new DatedEntry(
+                        new LogEntry(10, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]), 0);
+        tell(
+                node,
+                new RecordsFound(
+                        wanted.callId(),
+                        GROUP,
+                        0,
+                        node.equals(holder) ? List.of(entry) : List.of(),
+                        10));
+    }
+
+    private boolean lacks() {
+        return shard.status(now).getFirst().lacksRecords();
+    }
+
+    private boolean needs(NodeId node) {
+        tell(B, new AskNeed(1, GROUP, node));
+        return effects.sent.getLast().message().equals(new NeedTold(1, true));
+    }
+
+    @Test
+    void recordsThatNobodyHasAreAskedForOnceAndAgainAfterDamage() {
+        assertThat(lacks()).isTrue();
+        run(60 * SECOND, B, C, D);
+        assertThat(asked).containsExactly(B, C, D, B, C);
+        assertThat(lacks()).isFalse();
+        damageCount++;
+        assertThat(lacks()).isTrue();
+    }
+
+    @Test
+    void aReplicaLacksRecordsUntilTheyAreOnItsDisk() {
+        holder = B;
+        run(5 * SECOND, B, C, D);
+        assertThat(lacks()).isTrue();
+        effects.logFlushes.getLast().run();
+        run(SECOND, B, C, D);
+        assertThat(asked).containsExactly(B);
+        assertThat(lacks()).isFalse();
+        assertThat(needs(D)).isFalse();
+    }
+
+    @Test
+    void aNodeThatIsDownIsAskedWhenItReturns() {
+        holder = D;
+        run(RecordHealer.DOWN_NANOS - SECOND, B, C);
+        assertThat(lacks()).isTrue();
+        run(3 * SECOND, B, C);
+        assertThat(lacks()).isFalse();
+        assertThat(needs(D)).isTrue();
+        run(SECOND, B, C, D);
+        assertThat(gaps).isEmpty();
+    }
+
+    @Test
+    void aMemberIsWaitedForHoweverLongItIsDown() {
+        run(3 * RecordHealer.DOWN_NANOS, B, D);
+        assertThat(lacks()).isTrue();
+    }
+
+    @Test
+    void nothingIsFetchedBeforeItsFeatureLevelOrOntoAFullDisk() {
+        effects.featureLevel = FeatureLevel.HEALED_STREAMS - 1;
+        run(SECOND, B, C, D);
+        assertThat(lacks()).isFalse();
+        effects.featureLevel = FeatureLevel.HEALED_STREAMS;
+        effects.diskIsFull = true;
+        run(SECOND, B, C, D);
+        assertThat(lacks()).isTrue();
+        assertThat(asked).isEmpty();
+    }
+}

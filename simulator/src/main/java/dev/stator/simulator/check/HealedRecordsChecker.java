@@ -1,0 +1,102 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.StreamEntry;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storage.changelog.ChangeLog;
+import dev.stator.storage.changelog.ChangeVisitor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks that a replica which says that it lacks no stream records has each one that any running
+ * node has. Clients must write no more, and the replicas must have caught up.
+ */
+public final class HealedRecordsChecker {
+    private static final String NAME = "healed records";
+
+    private HealedRecordsChecker() {}
+
+    /** Returns whether no replica says that it lacks records. */
+    public static boolean isHealed(SimulatedCluster cluster) {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .noneMatch(ReplicaStatus::lacksRecords);
+    }
+
+    public static void check(SimulatedCluster cluster, Violations violations) {
+        SortedMap<GroupId, SortedSet<Long>> anywhere = new TreeMap<>();
+        for (SimulatedNode node : cluster.nodes()) {
+            for (ReplicaStatus replica : node.replicas()) {
+                GroupId group = replica.group();
+                if (replica.lacksRecords()) {
+                    violations.add(NAME, node.name() + " still waits for records of " + group);
+                } else if (replica.whole()) {
+                    long appliedLsn = node.position(group).orElseThrow().appliedLsn();
+                    SortedSet<Long> lacking =
+                            new TreeSet<>(
+                                    anywhere.computeIfAbsent(
+                                                    group, _ -> lsns(cluster.nodes(), group))
+                                            .headSet(appliedLsn + 1));
+                    lacking.removeAll(lsns(List.of(node), group));
+                    if (!lacking.isEmpty()) {
+                        violations.add(
+                                NAME,
+                                "%s lacks %d records of %s that others have, the first at %d"
+                                        .formatted(
+                                                node.name(),
+                                                lacking.size(),
+                                                group,
+                                                lacking.first()));
+                    }
+                }
+            }
+        }
+    }
+
+    private static SortedSet<Long> lsns(List<SimulatedNode> nodes, GroupId group) {
+        Records records = new Records();
+        nodes.forEach(node -> node.changes().ifPresent(log -> records.read(log, group)));
+        return records.lsns;
+    }
+
+    /** Collects the LSNs of records, also those behind gaps. */
+    private static final class Records implements ChangeVisitor {
+        private final SortedSet<Long> lsns = new TreeSet<>();
+        private final Deque<Long> beginnings = new ArrayDeque<>();
+
+        void read(ChangeLog log, GroupId group) {
+            beginnings.add(0L);
+            try {
+                while (!beginnings.isEmpty()) {
+                    log.read(group, beginnings.poll(), Long.MAX_VALUE, this);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public boolean visit(LogEntry entry, long writtenMillis) {
+            if (StreamEntry.isTold(entry)) {
+                lsns.add(entry.lsn());
+            }
+            return true;
+        }
+
+        @Override
+        public void endsAt(long lsn) {
+            beginnings.add(lsn);
+        }
+    }
+}

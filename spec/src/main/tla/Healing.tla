@@ -1,0 +1,103 @@
+------------------------------ MODULE Healing -------------------------------
+(* How the stream records of one group return to a member whose disk was replaced. The member has *)
+(* its items again at once, and searches: it asks each other member for all that it lacks, and    *)
+(* asks them once more after a round in which it has found something. An operator replaces a disk *)
+(* only while the group is healthy; a disk may also fail at any time.                             *)
+EXTENDS Naturals
+
+CONSTANTS Node, MaxLsn, MaxLosses
+
+VARIABLES
+    written,    \* the last record
+    has,        \* for each member, the records in its change log
+    searching,  \* the members that say that they lack records
+    finished,   \* for each member, those that have given it all they had
+    again,      \* the members that are to ask the others once more
+    losses,     \* how many disks were lost
+    inTurn      \* whether each was lost while the group was healthy
+
+vars == <<written, has, searching, finished, again, losses, inTurn>>
+
+Init ==
+    /\ written = 0
+    /\ has = [n \in Node |-> {}]
+    /\ searching = {}
+    /\ finished = [n \in Node |-> {}]
+    /\ again = {}
+    /\ losses = 0
+    /\ inTurn = TRUE
+
+IsHealthy == searching = {}
+
+Write ==
+    /\ written < MaxLsn
+    /\ written' = written + 1
+    /\ has' = [n \in Node |-> has[n] \cup {written + 1}]
+    /\ UNCHANGED <<searching, finished, again, losses, inTurn>>
+
+LoseDisk(n) ==
+    /\ losses < MaxLosses
+    /\ losses' = losses + 1
+    /\ inTurn' = (inTurn /\ IsHealthy)
+    /\ has' = [has EXCEPT ![n] = {}]
+    /\ searching' = searching \cup {n}
+    /\ finished' = [finished EXCEPT ![n] = {}]
+    /\ again' = again \cup {n}
+    /\ UNCHANGED written
+
+Left(n) == Node \ (finished[n] \cup {n})
+
+Fetch(n) ==
+    /\ \E source \in Left(n) : \E lsn \in has[source] \ has[n] :
+        has' = [has EXCEPT ![n] = @ \cup {lsn}]
+    /\ again' = again \cup {n}
+    /\ UNCHANGED <<written, searching, finished, losses, inTurn>>
+
+Finish(n) ==
+    /\ \E source \in Left(n) :
+        /\ has[source] \subseteq has[n]
+        /\ finished' = [finished EXCEPT ![n] = @ \cup {source}]
+    /\ UNCHANGED <<written, has, searching, again, losses, inTurn>>
+
+BeginLastRound(n) ==
+    /\ Left(n) = {} /\ n \in again
+    /\ again' = again \ {n}
+    /\ finished' = [finished EXCEPT ![n] = {}]
+    /\ UNCHANGED <<written, has, searching, losses, inTurn>>
+
+MayEnd(n) == has[n] = 1..written \/ (Left(n) = {} /\ n \notin again)
+
+End(n) ==
+    /\ MayEnd(n)
+    /\ searching' = searching \ {n}
+    /\ finished' = [finished EXCEPT ![n] = {}]
+    /\ again' = again \ {n}
+    /\ UNCHANGED <<written, has, losses, inTurn>>
+
+Next ==
+    \/ Write
+    \/ \E n \in Node : LoseDisk(n)
+    \/ \E n \in searching : Fetch(n) \/ Finish(n) \/ BeginLastRound(n) \/ End(n)
+
+Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
+
+------------------------------------------------------------------------------
+Anywhere == UNION {has[n] : n \in Node}
+
+(* In a healthy group, every member has each record that still exists.                            *)
+HealthyIsComplete == IsHealthy => \A n \in Node : has[n] = Anywhere
+
+NoRecordIsLostInTurn == inTurn => Anywhere = 1..written
+
+(* Nobody waits for ever, not even for records that no member has.                                *)
+HealthReturns == <>[]IsHealthy
+
+------------------------------------------------------------------------------
+(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+
+(* IsHealthy: a member that has its items is complete.                                            *)
+IsHealthyWithItemsAlone == TRUE
+
+(* MayEnd: one round is enough.                                                                   *)
+AsksMembersOnce(n) == Left(n) = {}
+=============================================================================

@@ -1,0 +1,135 @@
+package dev.stator.storage.changelog;
+
+import static dev.stator.storage.changelog.GivenHistory.MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.node.port.HealingPort.Gap;
+import dev.stator.core.wire.HealingMessage.DatedEntry;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.disk.SimulatedDisk;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Entries of other nodes fill the gaps of a change log, within its retention and its budget. */
+class HealingTest {
+    private static final GroupId GROUP = new GroupId(1);
+    private static final long RETENTION_MILLIS = 1_000;
+    private static final long BUDGET_BYTES = 8_000;
+    private static final ChangeLogOptions OPTIONS =
+            new ChangeLogOptions(1, 100, RETENTION_MILLIS, BUDGET_BYTES);
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final GivenHistory history = new GivenHistory();
+    private ChangeLog log;
+
+    HealingTest() throws IOException {
+        log = GivenHistory.open(disk, OPTIONS);
+    }
+
+    private void give(long afterLsn, long toLsn, long millis) throws IOException {
+        log.begins(GROUP, afterLsn, millis);
+        for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
+            log.give(GROUP, history.next(1, lsn), millis);
+        }
+        log.flush();
+        log.tidy(millis, _ -> true);
+    }
+
+    private void fill(long afterLsn, long toLsn, long writtenMillis) throws IOException {
+        List<DatedEntry> entries =
+                LongStream.rangeClosed(afterLsn + 1, toLsn)
+                        .mapToObj(lsn -> new DatedEntry(history.next(1, lsn), writtenMillis))
+                        .toList();
+        log.healing().fill(GROUP, afterLsn, entries, MILLIS);
+        log.flush();
+    }
+
+    private List<Gap> gaps() {
+        return log.healing().gaps(GROUP);
+    }
+
+    private void damage(String suffix) throws IOException {
+        String file =
+                GivenHistory.files(disk).stream()
+                        .filter(name -> name.endsWith(suffix))
+                        .sorted()
+                        .findFirst()
+                        .orElseThrow();
+        disk.flipBit(
+                GivenHistory.path(file),
+                (ChangeFile.HEADER_BYTES + RecordFormat.HEAD_BYTES + 5) * 8L);
+    }
+
+    @Test
+    void gapsAreFilledInAnyOrderAndStayFilledAfterACrash() throws IOException {
+        give(10, 12, MILLIS);
+        give(20, 22, MILLIS);
+        log.begins(GROUP, 30, MILLIS);
+        assertThat(gaps()).containsExactly(new Gap(0, 10), new Gap(12, 20), new Gap(22, 30));
+        fill(22, 30, MILLIS);
+        fill(4, 7, MILLIS);
+        fill(12, 20, MILLIS);
+        assertThat(gaps()).containsExactly(new Gap(0, 4), new Gap(7, 10));
+        assertThat(history.check(log, 1, 0, 30)).isEqualTo(10);
+        assertThat(GivenHistory.lsns(log, 1)).startsWith(5L, 6L, 7L, 11L);
+        fill(0, 4, MILLIS);
+        fill(7, 10, MILLIS);
+        disk.killProcess();
+        log = GivenHistory.open(disk, OPTIONS);
+        assertThat(gaps()).isEmpty();
+        assertThat(history.check(log, 1, 0, 30)).isZero();
+    }
+
+    @Test
+    void damageMakesAGapThatCanBeFilledAgain() throws IOException {
+        give(0, 5, MILLIS);
+        give(5, 8, MILLIS);
+        for (String suffix : List.of(".sealed", ".healed")) {
+            int before = log.healing().damageCount();
+            damage(suffix);
+            assertThat(log.check(_ -> true)).anyMatch(name -> name.endsWith(suffix));
+            assertThat(log.healing().damageCount()).isGreaterThan(before);
+            assertThat(gaps()).containsExactly(new Gap(0, 5));
+            fill(0, 5, MILLIS);
+            assertThat(gaps()).isEmpty();
+            assertThat(history.check(log, 1, 0, 8)).isZero();
+        }
+        disk.killProcess();
+        log = GivenHistory.open(disk, OPTIONS);
+        assertThat(history.check(log, 1, 0, 8)).isZero();
+    }
+
+    @Test
+    void healedEntriesExpireAtTheirOriginalTime() throws IOException {
+        give(10, 12, MILLIS);
+        fill(0, 5, MILLIS - 900);
+        fill(5, 10, MILLIS - 500);
+        log.tidy(MILLIS + 99, _ -> true);
+        assertThat(gaps()).isEmpty();
+        log.tidy(MILLIS + 100, _ -> true);
+        assertThat(history.check(log, 1, 0, 12)).isEqualTo(5);
+        assertThat(log.healing().wantedSinceMillis(MILLIS + 101)).isGreaterThan(MILLIS - 900);
+    }
+
+    @Test
+    void theOldestEntriesLeaveTheBudgetAndAreNotWantedAgain() throws IOException {
+        give(200, 210, MILLIS);
+        for (int page = 0; page < 20; page++) {
+            fill(page * 10L, page * 10L + 10, MILLIS - 100 + page);
+            assertThat(log.status().bytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+        }
+        long lostLsn = history.check(log, 1, 0, 210);
+        assertThat(lostLsn).isBetween(10L, 190L);
+        assertThat(log.healing().wantedSinceMillis(MILLIS)).isEqualTo(MILLIS - 100 + lostLsn / 10);
+    }
+
+    @Test
+    void newerHealedEntriesTakeThePlaceOfOlderOwnOnes() throws IOException {
+        give(0, 60, MILLIS - 500);
+        give(120, 121, MILLIS);
+        fill(60, 120, MILLIS - 100);
+        assertThat(history.check(log, 1, 0, 121)).isEqualTo(60);
+    }
+}
