@@ -7,10 +7,10 @@ from botocore.config import Config
 from botocore.exceptions import ClientError
 
 
-def client(service, key, secret="secret"):
+def client(service, key, secret="secret", attempts=10):
     return boto3.client(service, endpoint_url=sys.argv[1], region_name="us-east-1",
                         aws_access_key_id=key, aws_secret_access_key=secret,
-                        config=Config(retries={"mode": "standard", "max_attempts": 10}))
+                        config=Config(retries={"mode": "standard", "total_max_attempts": attempts}))
 
 
 def check(found, expected):
@@ -54,6 +54,10 @@ check((made["ResponseMetadata"]["HTTPStatusCode"], made["State"]), (202, "Creati
 check(made["FunctionArn"], "arn:aws:lambda:us-east-1:111111111111:function:c:$LATEST")
 got = ada.get_event_source_mapping(UUID=uuid)
 check({name: got[name] for name in settings}, settings)
+
+impatient = client("lambda", "ada", attempts=1)
+for _ in range(20):  # The quotas allow one read a second.
+    impatient.get_event_source_mapping(UUID=uuid)
 
 listed = ada.list_event_source_mappings(EventSourceArn=stream, FunctionName=made["FunctionArn"])
 check([each["UUID"] for each in listed["EventSourceMappings"]], [uuid])

@@ -157,7 +157,7 @@ class ArchiveAdminTest {
 
     @ParameterizedTest
     @CsvSource({"canary, birds", "stator, triggers"})
-    void copiesOfIndexesAndCanariesAreDropped(String account, String name) {
+    void copiesOfIndexesAndExemptTablesAreDropped(String account, String name) {
         world.offeredLevel = FeatureLevel.HELD_COPIES;
         begin();
         TableDescriptor music = wanted("music");
