@@ -1,5 +1,6 @@
 """Manages event source mappings through boto3, as two accounts. Usage: boto3_mappings.py ENDPOINT"""
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import boto3
@@ -16,6 +17,13 @@ def client(service, key, secret="secret", attempts=10):
 def check(found, expected):
     if found != expected:
         raise AssertionError(f"{found} is not {expected}")
+
+
+def await_that(holds):
+    deadline = time.monotonic() + 60
+    while not holds():
+        check(time.monotonic() < deadline, True)
+        time.sleep(0.1)
 
 
 def error_of(call, **members):
@@ -86,6 +94,8 @@ paused = ada.update_event_source_mapping(
     UUID=uuid, Enabled=False, FilterCriteria={}, DestinationConfig={"OnFailure": {"Destination": ""}})
 check((paused["State"], paused["BatchSize"]), ("Disabling", 7))
 check({"FilterCriteria", "DestinationConfig"} & set(paused), set())
+await_that(lambda: ada.get_event_source_mapping(UUID=uuid)["State"] == "Disabled")
 check(ada.delete_event_source_mapping(UUID=uuid)["State"], "Deleting")
+await_that(lambda: error_of(ada.get_event_source_mapping, UUID=uuid) == MISSING)
 check(tables.list_tables()["TableNames"], ["triggering"])
 print("all passed")
