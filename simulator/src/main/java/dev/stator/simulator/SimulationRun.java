@@ -227,6 +227,9 @@ public final class SimulationRun {
         if (bug == PlantedBug.KEEP_ENTRY_WITHOUT_CONTENT) {
             return drawn.withBacklogs();
         }
+        if (bug == PlantedBug.FORGET_CHANGES_OF_OTHERS) {
+            return drawn.withoutSplits().withoutHealedStreams();
+        }
         if (bug.needsSplits()) {
             return drawn.withSplits(SECOND);
         }

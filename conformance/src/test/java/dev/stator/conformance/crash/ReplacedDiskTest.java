@@ -95,7 +95,7 @@ class ReplacedDiskTest {
 
     @Test
     @Tag("soak")
-    void aLateConsumerGetsEveryRecordAfterAllDisksWereReplacedInTurn() throws Exception {
+    void aLateConsumerGetsEveryRecordAfterAllDisksWereReplacedAndANodeRemoved() throws Exception {
         ThreeProcesses cluster = new ThreeProcesses(directory);
         FedTable fed = new FedTable(TABLE);
         try {
@@ -122,6 +122,16 @@ class ReplacedDiskTest {
                 assertThat(cluster.tool("admin", "health", "--replicas", "--wait", "120"))
                         .startsWith("healthy");
             }
+            cluster.join("giga", "beta");
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            cluster.tool("admin", "drain", "gamma")
+                                    .matches("(?s).*gamma +g +drained +0 .*"));
+            assertThat(cluster.tool("admin", "health", "--replicas", "--wait", "120"))
+                    .startsWith("healthy");
+            assertThat(cluster.tool("admin", "remove", "gamma"))
+                    .contains("giga")
+                    .doesNotContain("gamma");
             try (DynamoDbClient client = cluster.clientBuilder("alpha").build()) {
                 assertThat(fed.streamed(cluster, client))
                         .containsAll(acknowledged)

@@ -84,6 +84,11 @@ public record UsualConditions(
         return !splits.equals(SplitLimits.DEFAULT);
     }
 
+    /** Only former members have the stream records of their time, as before an upgrade. */
+    public UsualConditions withoutHealedStreams() {
+        return with(copy -> copy.snapshotLevel = FeatureLevel.HEALED_STREAMS - 1);
+    }
+
     public UsualConditions withShardMillis(long millis) {
         return with(copy -> copy.shardMillis = millis);
     }
