@@ -81,7 +81,7 @@ public final class Setting<T> {
                     .only(Command.START)
                     .notSecret()
                     .help(
-                            "Create tables and load their items from this directory, once for each table. It may hold CreateTable requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
+                            "Create tables and load their items from this directory, once for each table. It may hold CreateTable and CreateEventSourceMapping requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
                     .optional();
     public static final Setting<Boolean> AS_DYNAMODB_LOCAL =
             flag("--as-dynamodb-local", Parsers.SWITCH)

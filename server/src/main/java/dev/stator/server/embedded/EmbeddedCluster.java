@@ -151,9 +151,9 @@ public final class EmbeddedCluster implements RunningServer {
             routers.awaitReadiness();
             nodes.awaitLevel();
             health.start();
+            triggers.start(); // A seed waits until its triggers read.
             seed(config, routers);
             handler.seeded();
-            triggers.start();
             startWatch(config, genesis);
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();

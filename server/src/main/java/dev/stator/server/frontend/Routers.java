@@ -291,7 +291,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                                     new Caller(
                                             accountId, Caller.INTERNAL_KEY, access.regionName())),
                             notes)
-                    .load();
+                    .load(function -> triggerRules.hasFunction().test(accountId, function));
         } finally {
             byInstance.remove(SEED);
             loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);

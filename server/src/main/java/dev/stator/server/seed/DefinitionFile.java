@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,10 +23,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A file that defines tables and has no items: a CreateTable request, an answer of DescribeTable,
- * or a CloudFormation template.
+ * A file that defines tables or triggers and has no items: a CreateTable or
+ * CreateEventSourceMapping request, an answer of DescribeTable, or a CloudFormation template.
  */
-record DefinitionFile(boolean isTemplate, List<TableDefinition> tables) {
+record DefinitionFile(
+        boolean isTemplate, List<TableDefinition> tables, List<TriggerDefinition> triggers) {
     /** A longer file holds items. CloudFormation has the same limit for a template. */
     private static final int BYTES_MAX = 1 << 20;
 
@@ -57,16 +60,49 @@ record DefinitionFile(boolean isTemplate, List<TableDefinition> tables) {
                                 : TemplateYaml.read(text, file.toString());
                 if (root.path("Resources").isObject()) {
                     Template template = new Template(file.toString(), root, report);
-                    return Optional.of(new DefinitionFile(true, template.tables()));
+                    List<TriggerDefinition> triggers = new ArrayList<>();
+                    return Optional.of(
+                            new DefinitionFile(true, template.tables(triggers), triggers));
                 }
             }
-            return isJson && text.contains("\"KeySchema\"")
-                    ? single(file, JSON.readTree(text), report)
-                    : Optional.empty();
+            if (isJson && !text.contains("\"KeySchema\"")) {
+                return trigger(file, text, report);
+            }
+            return isJson ? single(file, JSON.readTree(text), report) : Optional.empty();
         } catch (JacksonException e) {
-            String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
-            throw new SeedException(file + line + ": not JSON: " + e.getOriginalMessage());
+            throw new SeedException(notJson(file, e));
         }
+    }
+
+    /** Refuses no file, because items can have the members of a request too. */
+    private static Optional<DefinitionFile> trigger(
+            Path file, String text, Consumer<String> report) {
+        if (!text.contains('"' + TriggerDefinition.SOURCE + '"')) {
+            return Optional.empty();
+        }
+        try (JsonParser parser = JSON.createParser(text)) {
+            JsonNode root =
+                    JSON.reader()
+                            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                            .readTree(parser);
+            if (root instanceof ObjectNode request
+                    && request.path(TriggerDefinition.SOURCE).isString()
+                    && parser.nextToken() == null) {
+                if (request.path(TriggerDefinition.FUNCTION).isString()) {
+                    var trigger = TriggerDefinition.ofRequest(file.toString(), request);
+                    return Optional.of(new DefinitionFile(false, List.of(), List.of(trigger)));
+                }
+                report.accept(file + ": no trigger: it lacks " + TriggerDefinition.FUNCTION);
+            }
+        } catch (JacksonException e) {
+            report.accept(notJson(file, e));
+        }
+        return Optional.empty();
+    }
+
+    private static String notJson(Path file, JacksonException e) {
+        String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
+        return file + line + ": not JSON: " + e.getOriginalMessage();
     }
 
     private static Optional<DefinitionFile> single(
@@ -83,7 +119,7 @@ record DefinitionFile(boolean isTemplate, List<TableDefinition> tables) {
             // The seed is itself the folder that dynamodump makes of one table.
             definition = definition.withAlias("data");
         }
-        return Optional.of(new DefinitionFile(false, List.of(definition)));
+        return Optional.of(new DefinitionFile(false, List.of(definition), List.of()));
     }
 
     /** Returns the definition of a table of a dynamodump or of a NoSQL Workbench model. */

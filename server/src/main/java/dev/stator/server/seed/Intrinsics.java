@@ -60,9 +60,18 @@ final class Intrinsics {
         return new Evaluation(notes).value(value);
     }
 
-    /** Returns whether the condition of that name holds. */
-    boolean holds(JsonNode name) throws UnresolvedException, SeedException {
-        return new Evaluation(_ -> {}).condition(name);
+    /** Returns false if the resource's Condition is known to be false. */
+    boolean isWanted(JsonNode resource, String kind, Consumer<String> notes) throws SeedException {
+        try {
+            if (resource.has("Condition")
+                    && !new Evaluation(_ -> {}).condition(resource.path("Condition"))) {
+                notes.accept("the " + kind + " is left out: its Condition is false");
+                return false;
+            }
+        } catch (UnresolvedException e) {
+            notes.accept("its Condition is taken for true: " + e.getMessage());
+        }
+        return true;
     }
 
     private void spend(long amount) throws SeedException {

@@ -2,6 +2,11 @@ package dev.stator.server.seed;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.TableDescription;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import java.util.Optional;
 
 /** Runs operations of the API within the process, and waits for them. */
 public interface LocalCalls {
@@ -9,4 +14,19 @@ public interface LocalCalls {
      * @throws dev.stator.model.error.ApiException if it fails
      */
     ApiResponse call(ApiRequest request) throws InterruptedException;
+
+    /** Returns the table, if it exists. */
+    default Optional<TableDescription> describe(String table) throws InterruptedException {
+        try {
+            return call(new DescribeTableRequest(table))
+                            instanceof DescribeTableRequest.Response found
+                    ? Optional.of(found.table())
+                    : Optional.empty();
+        } catch (ApiException e) {
+            if (e.error() instanceof ApiError.ResourceNotFound) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 }

@@ -2,12 +2,10 @@ package dev.stator.server.seed;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.TableDescription;
-import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
 import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.files.ItemFolder;
-import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableStatus;
 import dev.stator.server.config.SeedConfig;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the tables of a {@link SeedFolder} and loads their items, each table once. */
@@ -42,8 +41,13 @@ public final class Seed {
         this.notes = new SeedNotes(notes);
     }
 
-    /** Makes what is not there yet, and loads its items. */
-    public void load() throws IOException, InterruptedException, SeedException {
+    /**
+     * Makes what is not there yet, and loads its items. Triggers come last.
+     *
+     * @param hasFunction whether the seed's account may invoke a function of that name
+     */
+    public void load(Predicate<String> hasFunction)
+            throws IOException, InterruptedException, SeedException {
         try {
             SeedFolder folder = new SeedFolder(directory, report);
             for (TableDefinition table : folder.tables()) {
@@ -55,6 +59,7 @@ public final class Seed {
                     load(table, folder.sources(table.name()));
                 }
             }
+            new SeedTriggers(calls, notes, hasFunction, report).create(folder);
         } catch (UnreadableFileException e) {
             throw new SeedException(e.withoutFlags());
         }
@@ -63,7 +68,7 @@ public final class Seed {
     private void load(TableDefinition table, List<Source> sources)
             throws IOException, InterruptedException, SeedException {
         String name = table.name();
-        boolean isThere = describe(name).isPresent();
+        boolean isThere = calls.describe(name).isPresent();
         if (!isThere || notes.isBegun(name)) {
             List<Source> files = new ArrayList<>();
             for (Source source : sources) {
@@ -128,23 +133,9 @@ public final class Seed {
         }
     }
 
-    private Optional<TableDescription> describe(String table) throws InterruptedException {
-        try {
-            return calls.call(new DescribeTableRequest(table))
-                            instanceof DescribeTableRequest.Response found
-                    ? Optional.of(found.table())
-                    : Optional.empty();
-        } catch (ApiException e) {
-            if (e.error() instanceof ApiError.ResourceNotFound) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
     private TableDescription awaitActive(String table) throws InterruptedException {
         while (true) {
-            Optional<TableDescription> found = describe(table);
+            Optional<TableDescription> found = calls.describe(table);
             if (found.isPresent() && found.get().tableStatus() == TableStatus.ACTIVE) {
                 return found.get();
             }

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * people/         a folder of such files, or an export
  * dump/           a dynamodump: tables and their items
  * model.json      a NoSQL Workbench model: tables and their items
+ * trigger.json    a CreateEventSourceMapping request: defines a trigger, as a template can
  * requests.json   requests of BatchWriteItem: items of the tables that they name
  * </pre>
  */
@@ -43,6 +44,7 @@ final class SeedFolder {
     private final Consumer<String> report;
     private final Map<String, TableDefinition> tables = new TreeMap<>();
     private final Map<String, List<Source>> sources = new HashMap<>();
+    private final Map<String, TriggerDefinition> triggers = new TreeMap<>();
 
     /**
      * A file or folder with items.
@@ -76,6 +78,10 @@ final class SeedFolder {
         return tables.values();
     }
 
+    Collection<TriggerDefinition> triggers() {
+        return triggers.values();
+    }
+
     List<Source> sources(String table) {
         return sources.getOrDefault(table, List.of());
     }
@@ -99,6 +105,14 @@ final class SeedFolder {
                 TableDefinition before = tables.put(table.name(), table);
                 if (before != null) {
                     reportOverridden(before, table);
+                }
+            }
+            for (TriggerDefinition trigger : file.triggers()) {
+                TriggerDefinition before = triggers.put(trigger.name(), trigger);
+                if (before != null) {
+                    report.accept(
+                            "%s: not used: %s defines the same trigger"
+                                    .formatted(before.origin(), trigger.origin()));
                 }
             }
         }

@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which tables of a seed were begun and which are done, a line each, kept beside the data. So what
- * was loaded once is not loaded again, though items or tables were deleted since; and a table that
- * was there before is told from one that is half loaded.
+ * Which tables and triggers of a seed were begun and which are done, a line each, kept beside the
+ * data. So what was loaded once is not loaded again, though items or tables were deleted since; and
+ * a table that was there before is told from one that is half loaded.
  */
 final class SeedNotes {
     private static final String BEGUN = "begun ";

@@ -30,7 +30,9 @@ final class Template {
     private static final Pattern OF_INDEX =
             Pattern.compile("IndexName|KeySchema|Projection|(Provisioned|OnDemand|Warm)Throughput");
     private static final Pattern OF_STREAM = Pattern.compile("StreamViewType");
-    private static final Pattern NUMBER = Pattern.compile(".*Units(PerSecond)?");
+    private static final Pattern NUMBER =
+            Pattern.compile(
+                    ".*(Units(PerSecond)?|InSeconds)|BatchSize|MaximumRetryAttempts|ParallelizationFactor");
     private static final Map<String, String> SIMPLE_TYPES =
             Map.of("String", "S", "Number", "N", "Binary", "B");
 
@@ -51,7 +53,10 @@ final class Template {
         return text.contains("Resources") && TABLE_TYPE.matcher(text).find();
     }
 
-    List<TableDefinition> tables() throws SeedException {
+    /**
+     * @param triggers takes the triggers that the template declares
+     */
+    List<TableDefinition> tables(List<TriggerDefinition> triggers) throws SeedException {
         List<TableDefinition> tables = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (Map.Entry<String, JsonNode> resource : root.path("Resources").properties()) {
@@ -61,6 +66,9 @@ final class Template {
                 others.add(resource.getKey());
             }
         }
+        TemplateTriggers reader = new TemplateTriggers(file, root, tables, report);
+        others.removeIf(id -> reader.read(id, root.path("Resources").path(id)));
+        triggers.addAll(reader.found());
         if (!others.isEmpty()) {
             report.accept(
                     file + ": resources that are no tables are left out: " + Shown.names(others));
@@ -71,7 +79,7 @@ final class Template {
     private Optional<TableDefinition> table(String id, JsonNode resource) throws SeedException {
         String origin = file + ": " + Shown.text(id);
         Consumer<String> notes = note -> report.accept(origin + ": " + note);
-        if (!isWanted(resource, notes)) {
+        if (!intrinsics.isWanted(resource, "table", notes)) {
             return Optional.empty();
         }
         ObjectNode table;
@@ -96,21 +104,8 @@ final class Template {
         return Optional.of(TableDefinition.ofRequest(origin, table, report).withAlias(id));
     }
 
-    private boolean isWanted(JsonNode resource, Consumer<String> notes) throws SeedException {
-        try {
-            if (resource.has("Condition") && !intrinsics.holds(resource.path("Condition"))) {
-                notes.accept("the table is left out: its Condition is false");
-                return false;
-            }
-        } catch (UnresolvedException e) {
-            notes.accept("its Condition is taken for true: " + e.getMessage());
-        }
-        return true;
-    }
-
     /** Returns the members of an object that have known names, and names the others. */
-    private static ObjectNode only(
-            Pattern known, JsonNode object, String prefix, Consumer<String> notes) {
+    static ObjectNode only(Pattern known, JsonNode object, String prefix, Consumer<String> notes) {
         ObjectNode kept = JsonNodeFactory.instance.objectNode();
         List<String> others = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
@@ -149,14 +144,14 @@ final class Template {
     }
 
     /** CloudFormation takes text for numbers and booleans, and the API does not. */
-    private static void restoreTypes(JsonNode node) {
+    static void restoreTypes(JsonNode node) {
         node.forEach(Template::restoreTypes);
         if (node instanceof ObjectNode object) {
             for (String name : List.copyOf(object.propertyNames())) {
                 String text = object.path(name).asString("");
                 if (NUMBER.matcher(name).matches() && text.matches("-?\\d{1,18}")) {
                     object.put(name, Long.parseLong(text));
-                } else if (name.endsWith("Enabled")
+                } else if (name.matches(".*Enabled|BisectBatchOnFunctionError")
                         && text.matches("(?i)true|false|yes|no|on|off")) {
                     object.put(name, text.matches("(?i)true|yes|on"));
                 }
