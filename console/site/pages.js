@@ -32,6 +32,7 @@ export const CLUSTER_PAGES = [
 /** @type {Map<string | undefined, string>} */
 const MANUAL_OF_TABS = new Map([
   ['stream', 'use/streams'],
+  ['triggers', 'use/triggers'],
   ['files', 'use/import-export'],
   ['backups', 'protect/backups'],
   ['monitor', 'use/capacity'],

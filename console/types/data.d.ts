@@ -139,6 +139,28 @@ interface StreamAnswers {
   GetRecords: { Records: StreamRecord[]; NextShardIterator?: string };
 }
 
+/** An event source mapping of Lambda's API. */
+interface Trigger {
+  UUID: string;
+  FunctionArn: string;
+  EventSourceArn: string;
+  State: string;
+  StateTransitionReason: string;
+  LastProcessingResult: string;
+  RecordCounts: { Delivered: number; GivenUp: number; Trimmed: number };
+  LastModified: number;
+  StartingPosition: string;
+  BatchSize: number;
+  MaximumBatchingWindowInSeconds: number;
+  ParallelizationFactor: number;
+  MaximumRetryAttempts: number;
+  MaximumRecordAgeInSeconds: number;
+  BisectBatchOnFunctionError: boolean;
+  FunctionResponseTypes?: string[];
+  FilterCriteria?: { Filters?: { Pattern: string }[] };
+  DestinationConfig?: { OnFailure?: { Destination?: string } };
+}
+
 /** The libraries that are classic scripts. */
 interface Window {
   ace: typeof import('ace-builds');

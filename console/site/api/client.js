@@ -84,13 +84,20 @@ async function send(path, options) {
  * @param {Uint8Array<ArrayBuffer>} body
  * @param {{signer?: AccessKey, signal?: AbortSignal}} [options]
  */
-export async function post(path, headers, body, { signer = key ?? ANY_KEY, signal } = {}) {
-  const request = { url: new URL(path, location.origin), headers, body };
-  const all = signed(request, signer, settings.Region, new Date(serverMillis()));
-  const response = await send(path, { method: 'POST', headers: all, body, signal });
+export const post = (path, headers, body, options) => sendSigned({ method: 'POST', path, headers, body }, options);
+
+/**
+ * @param {{method: string, path: string, headers: Record<string, string>, body: Uint8Array<ArrayBuffer>, service?: string}} request
+ * @param {{signer?: AccessKey, signal?: AbortSignal}} [options]
+ */
+async function sendSigned(request, { signer = key ?? ANY_KEY, signal } = {}) {
+  const { method, path, body } = request;
+  const url = new URL(path, location.origin);
+  const headers = signed({ ...request, url }, signer, settings.Region, new Date(serverMillis()));
+  const response = await send(path, { method, headers, body: body.length > 0 ? body : undefined, signal });
   if (!response.ok) {
     const error = await response.json().catch(() => ({ message: `${response.status} ${response.statusText}` }));
-    const type = error.__type?.split('#').pop() ?? 'HttpError';
+    const type = error.__type?.split('#').pop() ?? response.headers.get('x-amzn-errortype') ?? 'HttpError';
     throw new ApiError(type, PLAIN_WORDS.get(type) ?? error.message ?? error.Message ?? '');
   }
   return response;
@@ -111,6 +118,19 @@ export const call = (operation, request = {}) => callTarget(`DynamoDB_20120810.$
 
 /** @type {<K extends keyof StreamAnswers>(operation: K, request: object) => Promise<StreamAnswers[K]>} */
 export const callStreams = (operation, request) => callTarget(`DynamoDBStreams_20120810.${operation}`, request);
+
+/**
+ * Calls Lambda's API for event source mappings.
+ * @param {'GET' | 'POST' | 'PUT' | 'DELETE'} method
+ * @param {string} rest what follows the path of all mappings
+ * @param {object} [request]
+ */
+export async function callMappings(method, rest, request) {
+  const path = `/2015-03-31/event-source-mappings${rest}`;
+  const body = new TextEncoder().encode(request ? JSON.stringify(request) : '');
+  const headers = { 'content-type': 'application/json' };
+  return (await sendSigned({ method, path, headers, body, service: 'lambda' })).json();
+}
 
 /**
  * A browser opens six connections to a server. The signal frees the one that a call holds during an outage.

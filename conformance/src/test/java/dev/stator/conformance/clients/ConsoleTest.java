@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.conformance.crash.ServerProgram;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,11 +56,15 @@ class ConsoleTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty());
-        try (Stator stator = Stator.start(directory.resolve("data"), access)) {
+        // The socket is bound and does not listen, so each call of a function is refused.
+        try (Socket function = new Socket();
+                Stator stator =
+                        Stator.start(directory.resolve("data"), access, invoking(function))) {
             String endpoint = "STATOR_ENDPOINT=" + stator.endpoint();
             String browser = "CHROMIUM=" + chromium;
             runs("env", endpoint, browser, "npm", "test");
             runs("env", endpoint, browser, "node", "--test", "test/tables.test.js");
+            runs("env", endpoint, browser, "node", "--test", "test/triggers.test.js");
             runs("env", endpoint, browser, "node", "--test", "test/slow-calls.test.js");
             // These run the code that the console copies.
             String python = "PYTHON=" + Installed.pythonWithBoto3(directory);
@@ -63,6 +72,12 @@ class ConsoleTest {
                     Installed.works(directory, "aws", "--version"), "the AWS CLI is not installed");
             runs("env", endpoint, browser, python, "node", "--test", "test/items.test.js");
         }
+    }
+
+    private static Settings invoking(Socket function) throws IOException {
+        function.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return Settings.NONE.with(
+                Setting.LAMBDA_ENDPOINT, "http://127.0.0.1:" + function.getLocalPort());
     }
 
     /** The test starts and kills the nodes itself. The first one listens at the endpoint. */
