@@ -133,6 +133,24 @@ class ManualExamplesTest {
         throw failure;
     }
 
+    /** Uses the packages' launcher, since the checkout's may start a build within this one. */
+    static void enterProgramDirectory(Path directory, Shell shell) throws IOException {
+        Path home = directory.resolve("program");
+        Path bin = Files.createDirectories(home.resolve("bin"));
+        Path lib = Files.createDirectories(home.resolve("lib"));
+        Files.copy(
+                ROOT.resolve("packaging/stator"),
+                bin.resolve("stator"),
+                StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createSymbolicLink(lib.resolve("programs"), ROOT.resolve("bin/programs"));
+        Files.createSymbolicLink(lib.resolve("native"), ROOT.resolve("server/target/lib/native"));
+        for (String module : List.of("server", "tools")) {
+            String jar = "stator-" + module + ".jar";
+            Files.createSymbolicLink(home.resolve(jar), ROOT.resolve(module + "/target/" + jar));
+        }
+        shell.run("cd ~/program/bin; chmod +x stator");
+    }
+
     /** One reader's way through the pages. */
     private final class Visit {
         private final Shell shell;
@@ -146,7 +164,7 @@ class ManualExamplesTest {
 
         SequencedMap<String, Steps> pages() {
             SequencedMap<String, Steps> pages = new LinkedHashMap<>();
-            pages.put("start/install.md", _ -> enterProgramDirectory());
+            pages.put("start/install.md", _ -> enterProgramDirectory(directory, shell));
             pages.put("start/concepts.md", _ -> {});
             pages.put("start/tutorial.md", this::followTutorial);
             pages.put("protect/lost-data.md", _ -> tutorial.repeat(START_NODES));
@@ -157,26 +175,6 @@ class ManualExamplesTest {
             pages.put("protect/archive.md", this::archiveInBucket);
             pages.put("start/dynamodb-local.md", this::replaceDynamoDbLocal);
             return pages;
-        }
-
-        /** Uses the packages' launcher, since the checkout's may start a build within this one. */
-        private void enterProgramDirectory() throws IOException {
-            Path home = directory.resolve("program");
-            Path bin = Files.createDirectories(home.resolve("bin"));
-            Path lib = Files.createDirectories(home.resolve("lib"));
-            Files.copy(
-                    ROOT.resolve("packaging/stator"),
-                    bin.resolve("stator"),
-                    StandardCopyOption.COPY_ATTRIBUTES);
-            Files.createSymbolicLink(lib.resolve("programs"), ROOT.resolve("bin/programs"));
-            Files.createSymbolicLink(
-                    lib.resolve("native"), ROOT.resolve("server/target/lib/native"));
-            for (String module : List.of("server", "tools")) {
-                String jar = "stator-" + module + ".jar";
-                Files.createSymbolicLink(
-                        home.resolve(jar), ROOT.resolve(module + "/target/" + jar));
-            }
-            shell.run("cd ~/program/bin; chmod +x stator");
         }
 
         private void followTutorial(PageReader page) throws IOException {

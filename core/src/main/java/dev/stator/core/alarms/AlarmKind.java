@@ -199,7 +199,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             0,
             new Help(
                     "An enabled event source mapping has an undelivered record that is over 5 minutes old, plus its batching window.",
-                    "`aws lambda get-event-source-mapping` shows the last result. Repair the function, list it in `functions`, or raise its `concurrency`. Act before the stream trims the records.",
+                    "The mapping's LastProcessingResult, also in the console, shows the cause. Repair the function, list it in `functions`, or raise its `concurrency`. Act before the stream trims the records.",
                     List.of("a trigger's call of the … failed:"))),
     TRIGGER_RECORDS_TRIMMED(
             "TriggerRecordsTrimmed",
