@@ -18,16 +18,20 @@ final class CallMemory {
         freeBytes = totalBytes;
     }
 
-    /** Waits for the bytes. A call that needs more than there is runs alone. */
-    synchronized void take(String owner, long bytes) throws InterruptedException {
-        while (freeBytes < totalBytes && held.getOrDefault(owner, 0L) + bytes > freeBytes) {
+    /**
+     * Waits for the bytes. A call that needs more than half counts as half, or it might never run.
+     */
+    synchronized void take(String owner, long wantedBytes) throws InterruptedException {
+        long bytes = Math.min(wantedBytes, totalBytes / 2);
+        while (held.getOrDefault(owner, 0L) + bytes > freeBytes) {
             wait();
         }
         freeBytes -= bytes;
         held.merge(owner, bytes, Long::sum);
     }
 
-    synchronized void giveBack(String owner, long bytes) {
+    synchronized void giveBack(String owner, long wantedBytes) {
+        long bytes = Math.min(wantedBytes, totalBytes / 2);
         freeBytes += bytes;
         held.computeIfPresent(owner, (_, own) -> own == bytes ? null : own - bytes);
         notifyAll();

@@ -54,8 +54,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final Functions functions;
     private final Optional<Buckets> buckets;
     private final ScheduledExecutorService loop;
-    private final CallMemory ofCalls;
-    private final CallMemory ofFailures;
+    private final CallMemory memory;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("trigger-call").factory());
     private final List<Idle> idle = new ArrayList<>();
@@ -66,7 +65,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private record Idle(String function, ClientConnection connection, ScheduledFuture<?> closing) {}
 
     /**
-     * @param memoryBytes is half for the calls of functions, and half for failed batches
+     * @param memoryBytes for calls, idle connections and the writes of failed batches
      */
     Invoker(
             Functions functions,
@@ -76,12 +75,11 @@ final class Invoker implements FunctionPort, AutoCloseable {
         this.functions = functions;
         this.buckets = buckets;
         this.loop = loop;
-        ofCalls =
+        memory =
                 new CallMemory(
                         Math.max(
                                 CALL_BYTES,
-                                memoryBytes / 2 - (long) IDLE_CONNECTIONS_MAX * CALL_BYTES));
-        ofFailures = new CallMemory(memoryBytes / 2);
+                                memoryBytes - (long) IDLE_CONNECTIONS_MAX * CALL_BYTES));
     }
 
     @Override
@@ -109,8 +107,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         threads.execute(() -> {
             Invocation outcome =
                     within(
-                            ofCalls,
-                            name,
+                            "function " + name,
                             CALL_BYTES,
                             () -> call.run(connection, details -> log("function " + name, details)),
                             new Invocation.Failed(INTERNAL_ERROR));
@@ -160,8 +157,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         threads.execute(() -> {
             Optional<String> failure =
                     within(
-                            ofFailures,
-                            bucket,
+                            "bucket " + bucket,
                             record.sizeBytes(),
                             () -> write(bucket, record),
                             Optional.of(INTERNAL_ERROR));
@@ -188,8 +184,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     }
 
     /** Runs a call once there is memory for it. Even after a bug the consumer gets an outcome. */
-    private <T> T within(
-            CallMemory memory, String owner, long bytes, Supplier<T> call, T afterBug) {
+    private <T> T within(String owner, long bytes, Supplier<T> call, T afterBug) {
         try {
             memory.take(owner, bytes);
         } catch (InterruptedException _) {
@@ -232,11 +227,11 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     /** Returns whether a call or a write runs. Any thread may ask. */
     boolean isBusy() {
-        return ofCalls.heldBytes() + ofFailures.heldBytes() > 0;
+        return memory.heldBytes() > 0;
     }
 
     long heldBytes() {
-        return ofCalls.heldBytes() + ofFailures.heldBytes() + (long) idle.size() * CALL_BYTES;
+        return memory.heldBytes() + (long) idle.size() * CALL_BYTES;
     }
 
     /** Cuts the running calls off. They get no outcome. */

@@ -36,12 +36,11 @@ class CallMemoryTest {
     }
 
     @Test
-    void aCallBeyondAllMemoryRunsAlone() throws InterruptedException {
-        memory.take("small", 1);
-        Thread large = waitingFor("large", 9);
+    void aCallBeyondAllMemoryDoesNotWaitForAStalledOne() throws InterruptedException {
+        memory.take("stalled", 1);
+        memory.take("large", 9);
+        memory.giveBack("large", 9);
 
-        memory.giveBack("small", 1);
-        large.join();
-        assertThat(memory.heldBytes()).isEqualTo(9);
+        assertThat(memory.heldBytes()).isEqualTo(1);
     }
 }
