@@ -66,7 +66,8 @@ class ConfigFileTest {
                  scrubRate: 8, throttling: report, alarmWebhooks: ['http://a'], archive: 's3://bucket',
                  archiveEndpoint: 'http://a', archiveProfile: p, archiveRegion: r, archiveAddressing: host,
                  archiveKeyFile: k, archiveSpool: 64, bucketStore: b, bucketProfile: p, bucketRegion: r,
-                 bucketAddressing: host, buckets: [{name: abc, accounts: '123456789012'}]}
+                 bucketAddressing: host, buckets: [{name: abc, accounts: '123456789012'}],
+                 functions: [{name: f, url: 'http://a', accounts: '123456789012'}], lambdaEndpoint: 'http://a'}
                 """;
         String second = "{archiveSize: 64, credentials: [{accessKeyId: a, secretAccessKey: b}]}";
         List<Settings> read =
