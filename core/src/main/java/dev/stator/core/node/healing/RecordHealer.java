@@ -112,8 +112,10 @@ public final class RecordHealer {
             return false;
         }
         Search search = searches.get(replica.id());
-        return (search != null && (search.asksMembersAgain() || awaitsAny(search)))
-                || (damageCount != log().damageCount() && hasGap(replica));
+        boolean isUnfinished =
+                (search != null && (search.asksMembersAgain() || awaitsAny(search)))
+                        || damageCount != log().damageCount();
+        return isUnfinished && (replica.id().equals(storing) || hasGap(replica));
     }
 
     private boolean awaitsAny(Search search) {
@@ -201,6 +203,10 @@ public final class RecordHealer {
         SequencedSet<NodeId> left = search.left(shard.peers().storageNodes());
         Optional<NodeId> next = left.stream().filter(this::hears).findFirst();
         if (next.isEmpty() && !left.isEmpty()) {
+            search.waitsForNode();
+            return;
+        }
+        if (left.isEmpty() && search.beginsRoundAfterWaiting()) {
             return;
         }
         List<Gap> gaps = log().gaps(search.replica().id());
@@ -282,6 +288,9 @@ public final class RecordHealer {
 
     /** Returns whether a replica may yet ask the node, now or after it has got its items. */
     private boolean needs(NodeId node) {
+        if (!isInForce()) {
+            return true; // Auto-admin has learnt the level first, and no search has begun yet.
+        }
         Member logReplica = new Member(shard.address().node(), Member.Role.LOG);
         for (HostedReplica replica : replicas.all()) {
             Search search = searches.get(replica.id());

@@ -36,6 +36,9 @@ final class Search {
 
     private boolean asksMembersAgain = true;
 
+    /** Whether it has waited for a node since the members' last round began. */
+    private boolean hasWaited;
+
     Search(HostedReplica replica, NodeId self) {
         this.replica = replica;
         this.self = self;
@@ -82,7 +85,18 @@ final class Search {
 
     void beginLastRound() {
         asksMembersAgain = false;
+        hasWaited = false;
         members().forEach(finished::remove);
+    }
+
+    void waitsForNode() {
+        hasWaited = true;
+    }
+
+    /** A member may have got records from the awaited node, which this replica never reached. */
+    boolean beginsRoundAfterWaiting() {
+        asksMembersAgain |= hasWaited;
+        return hasWaited;
     }
 
     void beginWith(NodeId node, List<Gap> all) {

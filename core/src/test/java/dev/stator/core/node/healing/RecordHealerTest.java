@@ -174,6 +174,18 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
     }
 
     @Test
+    void theMembersAreAskedAgainWhenTheAwaitedNodeIsRemoved() {
+        run(2 * RecordHealer.DOWN_NANOS, B, C);
+        holder = B;
+        shard.onNodes(
+                Stream.of(A, B, C)
+                        .map(node -> new ClusterNode(node, "z", node.toString(), "", false))
+                        .toList());
+        run(SECOND, B, C);
+        assertThat(gaps).isEmpty();
+    }
+
+    @Test
     void aMemberIsWaitedForHoweverLongItIsDown() {
         run(3 * RecordHealer.DOWN_NANOS, B, D);
         assertThat(lacks()).isTrue();
@@ -184,6 +196,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
         effects.featureLevel = FeatureLevel.HEALED_STREAMS - 1;
         run(SECOND, B, C, D);
         assertThat(lacks()).isFalse();
+        assertThat(needs(D)).isTrue();
         effects.featureLevel = FeatureLevel.HEALED_STREAMS;
         effects.diskIsFull = true;
         run(SECOND, B, C, D);
