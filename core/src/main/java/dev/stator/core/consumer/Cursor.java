@@ -34,6 +34,20 @@ public record Cursor(String shardId, List<Long> lsns) {
         return lowestLsn() == END;
     }
 
+    /**
+     * Writes cursors. If they would take more than so many bytes, it writes only the lowest
+     * position of each, from where the other parts repeat records.
+     */
+    public static void writeAll(List<Cursor> cursors, BinaryWriter writer, int bytesMax) {
+        BinaryWriter exact = new BinaryWriter();
+        cursors.forEach(cursor -> cursor.write(exact));
+        if (exact.size() <= bytesMax) {
+            writer.writeRaw(exact.finish());
+        } else {
+            cursors.forEach(cursor -> at(cursor.shardId(), cursor.lowestLsn()).write(writer));
+        }
+    }
+
     /** Takes about 15 bytes, so that the cursors of the largest table fit into one item. */
     public void write(BinaryWriter writer) {
         StreamShardName name = StreamPositions.shardName(shardId);

@@ -14,10 +14,14 @@ import java.util.function.Consumer;
 /** Gets the iterators of one stream a few at a time, since auto-admin answers each request. */
 final class IteratorRequests {
     private static final int RUNNING_MAX = 8;
+    private static final ApiError CLOSED =
+            new ApiError.ServiceUnavailable("The stream is no longer read");
 
     private final StreamSource source;
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
     private int running;
+
+    private record Waiting(Runnable start, Consumer<ApiError> failed) {}
 
     IteratorRequests(StreamSource source) {
         this.source = source;
@@ -31,22 +35,26 @@ final class IteratorRequests {
         ApiRequest request =
                 new GetShardIteratorRequest(
                         source.streamArn(), shardId, type, Optional.empty(), OptionalLong.empty());
-        waiting.add(() ->
-                source.run(
-                        request,
-                        response -> {
-                            ended();
-                            then.accept(((GetShardIteratorResponse) response).shardIterator());
-                        },
-                        error -> {
-                            ended();
-                            failed.accept(error);
-                        }));
+        Runnable start =
+                () ->
+                        source.run(
+                                request,
+                                response -> {
+                                    ended();
+                                    then.accept(
+                                            ((GetShardIteratorResponse) response).shardIterator());
+                                },
+                                error -> {
+                                    ended();
+                                    failed.accept(error);
+                                });
+        waiting.add(new Waiting(start, failed));
         startNext();
     }
 
-    /** Drops the requests that have not begun. */
+    /** Fails the requests that have not begun. */
     void close() {
+        waiting.forEach(request -> source.after(0, () -> request.failed().accept(CLOSED)));
         waiting.clear();
     }
 
@@ -58,7 +66,7 @@ final class IteratorRequests {
     private void startNext() {
         if (running < RUNNING_MAX && !waiting.isEmpty()) {
             running++;
-            waiting.remove().run();
+            waiting.remove().start().run();
         }
     }
 }

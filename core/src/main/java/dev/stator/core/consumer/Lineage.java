@@ -23,6 +23,10 @@ final class Lineage {
         shard.parentShardId().ifPresent(parents::add);
     }
 
+    int size() {
+        return shards.size();
+    }
+
     boolean isEmpty() {
         return shards.isEmpty();
     }

@@ -35,8 +35,13 @@ public final class ShardReader {
 
     /**
      * @param waits whether the read waits a few seconds for a record if there is none
+     * @param bytesMax the page ends with the record that reaches this size
      */
-    public record Read(long afterLsn, int limit, boolean waits) {}
+    public record Read(long afterLsn, int limit, boolean waits, int bytesMax) {
+        public Read(long afterLsn, int limit, boolean waits) {
+            this(afterLsn, limit, waits, GetRecordsRequest.MAX_BYTES);
+        }
+    }
 
     /**
      * @param missing is run when the shard or the stream is not found
@@ -130,7 +135,8 @@ public final class ShardReader {
                         StreamPositions.move(
                                 iterator, read.afterLsn(), skipsTrimmed, source.wallMillis()),
                         read.limit(),
-                        read.waits() ? WAIT_MILLIS : 0),
+                        read.waits() ? WAIT_MILLIS : 0,
+                        read.bytesMax()),
                 response -> {
                     GetRecordsResponse page = (GetRecordsResponse) response;
                     Optional<String> next = page.nextShardIterator();

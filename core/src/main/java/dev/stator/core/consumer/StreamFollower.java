@@ -31,6 +31,11 @@ import java.util.function.LongConsumer;
 public final class StreamFollower {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Long lists are read less often, since each of their shards ends at a time of its own. */
+    private static final long PAUSE_NANOS_PER_SHARD = TimeUnit.MICROSECONDS.toNanos(250);
+
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
     public interface Sink {
         /** The shard is to be consumed from the cursor on. */
         void open(Cursor cursor, ShardReader reader);
@@ -215,14 +220,14 @@ public final class StreamFollower {
         if (isDisabled && cursors.values().stream().allMatch(Cursor::isAtEnd)) {
             close();
             sink.ended();
-        } else if (listsAgain) {
-            isListing = false;
-            list();
-        } else if (!isDisabled && cursors.values().stream().anyMatch(Cursor::isAtEnd)) {
-            listLater();
-        } else {
-            isListing = false;
+            return;
         }
+        long pauseNanos = Math.min(lineage.size() * PAUSE_NANOS_PER_SHARD, PAUSE_NANOS_MAX);
+        if (!listsAgain && !isDisabled && cursors.values().stream().anyMatch(Cursor::isAtEnd)) {
+            listsAgain = true;
+            pauseNanos = Math.max(pauseNanos, RETRY_NANOS);
+        }
+        pause(pauseNanos);
     }
 
     private void dropUnlisted(Lineage lineage) {
@@ -253,11 +258,18 @@ public final class StreamFollower {
     }
 
     private void listLater() {
+        listsAgain = true;
+        pause(RETRY_NANOS);
+    }
+
+    private void pause(long nanos) {
         source.after(
-                RETRY_NANOS,
+                nanos,
                 () -> {
                     isListing = false;
-                    list();
+                    if (listsAgain) {
+                        list();
+                    }
                 });
     }
 }

@@ -7,9 +7,18 @@ import dev.stator.core.operations.context.IamResource;
 import dev.stator.model.error.ApiError;
 import java.util.function.Consumer;
 
-/** What all mappings of a process share. */
+/**
+ * What all mappings of a process share.
+ *
+ * @param removals lets one mapping be removed at a time, since those of an account would collide
+ */
 record ConsumerContext(
-        ConsumerPort port, RequestPort requests, FunctionPort functions, DeliveryMemory memory) {
+        ConsumerPort port,
+        RequestPort requests,
+        FunctionPort functions,
+        DeliveryMemory memory,
+        FilterBudget filters,
+        Turns removals) {
 
     /**
      * Returns how many calls the mapping's function takes at once; zero if it is not known here.

@@ -16,6 +16,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +26,10 @@ import java.util.function.Consumer;
  */
 final class Delivery implements StreamFollower.Sink {
     private static final String PROBLEM = "PROBLEM: ";
+    private static final long SLOW_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** So many ticks must find it without memory before its last result tells of it. */
+    private static final int STARVED_TICKS_MIN = 3;
 
     private final ConsumerContext context;
     private final Mapping mapping;
@@ -32,6 +37,7 @@ final class Delivery implements StreamFollower.Sink {
     private final boolean knowsFunction;
     private final FunctionPort.Encoder encoder;
     private final DeliveryMemory.Share memory;
+    private final FilterBudget.Share filterBudget;
     private final StreamFollower follower;
     private final SortedMap<String, ShardDelivery> shards = new TreeMap<>();
     private final ReadyLanes forFunction;
@@ -45,6 +51,12 @@ final class Delivery implements StreamFollower.Sink {
 
     private final Runnable changed;
     private int calls;
+    private int starvedTicks;
+
+    /** Whether it has waited for a call or a turn at the last tick, and no call has ended since. */
+    private boolean wasWaiting;
+
+    private long unlistedSinceMillis = Long.MAX_VALUE;
     private boolean isClosed;
     private boolean hasEnded;
 
@@ -94,7 +106,8 @@ final class Delivery implements StreamFollower.Sink {
                 isDelivering()
                         ? context.functions().encoder(mapping)
                         : _ -> Optional.of(Bytes.EMPTY);
-        memory = context.memory().new Share();
+        memory = context.memory().new Share(this::memoryReleased);
+        filterBudget = context.filters().shareOf(mapping.accountId());
         forFunction = new ReadyLanes(turns, false);
         boolean isLatest = mapping.startingPosition() == Mapping.StartingPosition.LATEST;
         follower = new StreamFollower(context.sourceOf(mapping), this, start.cursors(), isLatest);
@@ -111,6 +124,7 @@ final class Delivery implements StreamFollower.Sink {
         forFunction.turns.leave(forFunction);
         shards.values().forEach(ShardDelivery::close);
         starved.clear();
+        memory.stopWaiting();
     }
 
     boolean isDrained() {
@@ -139,6 +153,9 @@ final class Delivery implements StreamFollower.Sink {
         if (!knowsFunction && mapping.settings().isEnabled()) {
             return PROBLEM + "Function not found: no running router lists it for this account";
         }
+        if (problems.isEmpty() && starvedTicks >= STARVED_TICKS_MIN && memory.isWaiting()) {
+            return PROBLEM + "Records wait for memory that other mappings hold";
+        }
         return problems.isEmpty() ? totals.outcome : PROBLEM + problems.lastEntry().getValue();
     }
 
@@ -147,11 +164,17 @@ final class Delivery implements StreamFollower.Sink {
         return nowMillis
                 - shards.values().stream()
                         .mapToLong(ShardDelivery::oldestMillis)
-                        .reduce(nowMillis, Math::min);
+                        .reduce(Math.min(nowMillis, unlistedSinceMillis), Math::min);
     }
 
     /** Gives up memory that others need, and tries again to get what others have released. */
     void tick() {
+        boolean waits = calls > 0 || !forFunction.lanes.isEmpty();
+        if (waits && wasWaiting) {
+            memory.setSlow(true);
+        }
+        wasWaiting = waits;
+        starvedTicks = memory.isWaiting() ? starvedTicks + 1 : 0;
         if (memory.isExcessive()) {
             shards.values().forEach(ShardDelivery::dropQueues);
             advanceAll();
@@ -181,6 +204,7 @@ final class Delivery implements StreamFollower.Sink {
     @Override
     public void listed() {
         solved(follower);
+        unlistedSinceMillis = Long.MAX_VALUE;
         changed.run();
     }
 
@@ -193,6 +217,7 @@ final class Delivery implements StreamFollower.Sink {
     @Override
     public void failed(ApiError error) {
         unreadable(follower, error);
+        unlistedSinceMillis = Math.min(unlistedSinceMillis, port().wallMillis());
     }
 
     // ---- For shards and lanes
@@ -210,7 +235,16 @@ final class Delivery implements StreamFollower.Sink {
     }
 
     Optional<Bytes> encode(StreamRecord record) {
-        return encoder.encode(record);
+        Optional<Bytes> encoded = encoder.encode(record);
+        if (encoder instanceof FunctionPort.MeteredEncoder metered) {
+            filterBudget.spend(metered.lastSteps());
+        }
+        return encoded;
+    }
+
+    /** Returns zero if a record may be encoded now, and else how long its shard must pause. */
+    long nextPauseNanos() {
+        return mapping.settings().filterPatterns().isEmpty() ? 0 : filterBudget.nextPauseNanos();
     }
 
     void moved(ShardDelivery shard, Cursor cursor) {
@@ -232,15 +266,10 @@ final class Delivery implements StreamFollower.Sink {
      */
     int reserve(ShardDelivery shard, int records, long recordBytes) {
         if (starved.isEmpty() || starved.getFirst().equals(shard)) {
-            // Small remainders are left alone, or the pages of many shards would shrink for good.
-            int least = memory.isEmpty() ? 1 : Math.max(1, records / 4);
-            for (int limit = records; limit >= least; limit /= 2) {
-                if (limit == 1
-                        ? memory.takeRecord(recordBytes)
-                        : memory.take(limit * recordBytes)) {
-                    starved.remove(shard);
-                    return limit;
-                }
+            int limit = memory.reserve(records, recordBytes);
+            if (limit > 0) {
+                starved.remove(shard);
+                return limit;
             }
         }
         if (starved.add(shard) && starved.size() == 1) {
@@ -250,7 +279,9 @@ final class Delivery implements StreamFollower.Sink {
     }
 
     void needsNoMemory(ShardDelivery shard) {
-        starved.remove(shard);
+        if (starved.remove(shard) && starved.isEmpty()) {
+            memory.stopWaiting();
+        }
     }
 
     /** Batches do not wait for their window then. */
@@ -274,12 +305,14 @@ final class Delivery implements StreamFollower.Sink {
 
     void invoke(List<Bytes> records, Consumer<Invocation> then, Runnable ended) {
         calls++;
+        long startNanos = port().nowNanos();
         context.functions()
                 .invoke(
                         mapping,
                         records,
                         invocation -> {
                             totals.invocations++;
+                            memory.setSlow(port().nowNanos() - startNanos > SLOW_CALL_NANOS);
                             then.accept(invocation);
                             callEnded(ended);
                         });
@@ -306,6 +339,7 @@ final class Delivery implements StreamFollower.Sink {
 
     private void callEnded(Runnable ended) {
         calls--;
+        wasWaiting = false;
         ended.run();
         memoryReleased();
         if (isDrained()) {

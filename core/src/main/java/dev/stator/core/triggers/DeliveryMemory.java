@@ -1,23 +1,35 @@
 package dev.stator.core.triggers;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+
 /**
  * The memory for records that are being read, wait, or are being delivered. A quarter is divided
  * equally among the mappings. Of the rest, a mapping takes no more than it leaves free (Choudhury
- * and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998). So stalled
- * mappings make the events of others smaller, but do not stop them.
+ * and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
+ *
+ * <p>Mappings with slow functions together leave a third of that rest to the others. They also give
+ * way to mappings that have no room for a single record.
  */
 final class DeliveryMemory {
     /** Keeps the equal shares small while more mappings may come. */
     private static final int SHARES_MIN = 8;
 
+    /** The shares that hold nothing and were refused a record, in the order of their refusals. */
+    private final SequencedSet<Share> waiting = new LinkedHashSet<>();
+
     private final long totalBytes;
     private final long commonBytes;
+    private final long slowBytesMax;
     private long equalBytes;
     private long heldBytes;
+    private long slowBytes;
 
     DeliveryMemory(long totalBytes) {
         this.totalBytes = totalBytes;
         this.commonBytes = totalBytes - totalBytes / 4;
+        this.slowBytesMax = commonBytes - commonBytes / 3;
         divideAmong(0);
     }
 
@@ -29,41 +41,99 @@ final class DeliveryMemory {
         return heldBytes;
     }
 
+    void serveWaiting() {
+        List.copyOf(waiting).forEach(share -> share.retry.run());
+    }
+
     /** What one mapping holds. */
     final class Share {
+        private final Runnable retry;
         private long ownBytes;
+        private boolean isSlow;
 
-        boolean take(long bytes) {
+        /**
+         * @param retry repeats a reservation that was refused
+         */
+        Share(Runnable retry) {
+            this.retry = retry;
+        }
+
+        /** Takes room for a page, and returns for how many records. */
+        int reserve(int records, long recordBytes) {
+            // Small remainders are left alone, or the pages of many shards would shrink for good.
+            int least = isEmpty() ? 1 : Math.max(1, records / 4);
+            for (int limit = records; limit >= least; limit /= 2) {
+                long bytes = limit * recordBytes;
+                boolean mayTake = ownBytes + bytes <= equalBytes || !givesWay();
+                if (mayTake && (limit == 1 ? takeRecord(bytes) : take(bytes))) {
+                    return limit;
+                }
+            }
+            if (isEmpty()) {
+                waiting.add(this);
+            }
+            return 0;
+        }
+
+        private boolean take(long bytes) {
             long own = ownBytes + bytes;
             long all = heldBytes + bytes;
-            boolean fits = (own <= equalBytes && all <= totalBytes) || own <= commonBytes - all;
-            return fits && add(bytes);
+            boolean fitsCommon =
+                    own <= commonBytes - all && (!isSlow || slowBytes + bytes <= slowBytesMax);
+            return (fitsCommon || (own <= equalBytes && all <= totalBytes)) && grant(bytes);
         }
 
         /** Takes room for one record. A mapping that holds nothing may take all that is free. */
         boolean takeRecord(long bytes) {
             // Otherwise a record that is larger than the memory would stop its shard for ever.
             boolean fits = heldBytes == 0 || heldBytes + bytes <= commonBytes;
-            return take(bytes) || (isEmpty() && fits && add(bytes));
+            boolean mayTake = isEmpty() && (!isSlow || slowBytes < slowBytesMax);
+            return take(bytes) || (mayTake && fits && grant(bytes));
         }
 
         void release(long bytes) {
             add(-bytes);
         }
 
-        boolean isEmpty() {
+        void setSlow(boolean slow) {
+            long bytes = ownBytes;
+            add(-bytes);
+            isSlow = slow;
+            add(bytes);
+        }
+
+        boolean isWaiting() {
+            return waiting.contains(this);
+        }
+
+        void stopWaiting() {
+            waiting.remove(this);
+        }
+
+        /** Whether others have taken or need so much that this one should drop what it can. */
+        boolean isExcessive() {
+            return ownBytes > equalBytes
+                    && (givesWay() || ownBytes > 2 * (commonBytes - heldBytes));
+        }
+
+        private boolean isEmpty() {
             return ownBytes == 0;
         }
 
-        /** Whether others have taken so much since that this one should drop what it can. */
-        boolean isExcessive() {
-            return ownBytes > equalBytes && ownBytes > 2 * (commonBytes - heldBytes);
+        private boolean givesWay() {
+            return isSlow && !waiting.isEmpty() && !waiting.getFirst().equals(this);
         }
 
-        private boolean add(long bytes) {
+        private boolean grant(long bytes) {
+            stopWaiting();
+            add(bytes);
+            return true;
+        }
+
+        private void add(long bytes) {
             ownBytes += bytes;
             heldBytes += bytes;
-            return true;
+            slowBytes += isSlow ? bytes : 0;
         }
     }
 }

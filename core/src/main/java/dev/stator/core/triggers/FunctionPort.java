@@ -29,6 +29,12 @@ public interface FunctionPort {
         Optional<Bytes> encode(StreamRecord record);
     }
 
+    /** An encoder whose filter may take long. */
+    interface MeteredEncoder extends Encoder {
+        /** Returns how many steps, of some 20 ns each, the filter took for the last record. */
+        int lastSteps();
+    }
+
     /** What came of a call of a function. A cause is one short line. */
     sealed interface Invocation {
         record Succeeded() implements Invocation {}

@@ -141,6 +141,12 @@ final class Lane {
         return true;
     }
 
+    /** Counts the age of a record that was seen, and is to be read again. */
+    void postpone(long lsn, StreamRecord.Change change) {
+        droppedLsn = lsn;
+        droppedSeconds = change.createdAtSeconds();
+    }
+
     void readTo(long lsn) {
         readLsn = Math.max(readLsn, lsn);
     }

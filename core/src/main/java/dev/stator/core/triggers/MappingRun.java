@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 final class MappingRun {
     private static final int CHECKPOINT_FORMAT = 1;
 
+    /** Leaves room in the item for the longest filters and tags. */
+    private static final int CURSORS_BYTES_MAX = 250_000;
+
+    /** A warning is logged after so many failures in a row, which come a second apart. */
+    private static final int FAILURES_PER_WARNING = 30;
+
     /** How often cursors are saved that have passed no record for the function. */
     private static final long IDLE_SAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -43,11 +49,14 @@ final class MappingRun {
     private final String holder;
     private final Turns turns;
     private final Runnable whenDone;
+    private final Turns.Taker remover = this::remove;
     private StoredMapping wanted;
     private boolean isHeld;
     private boolean isLeaving;
     private boolean isDone;
     private boolean isCalling;
+    private boolean awaitsRemoval;
+    private int failures;
 
     /** Whether a claim was sent, which may have been stored or may still be. */
     private boolean hasClaimed;
@@ -128,8 +137,8 @@ final class MappingRun {
             return;
         }
         if (wanted.isDeleting() && !isLeaving) {
-            isCalling = true;
-            new MappingStore(table).remove(mapping(), this::finish, this::failed);
+            awaitsRemoval = true;
+            context.removals().await(remover);
         } else if (isLeaving && !hasClaimed) {
             finish();
         } else if (!isHeld) {
@@ -142,6 +151,26 @@ final class MappingRun {
                 save(holder, () -> step(false));
             }
         }
+    }
+
+    private boolean remove(Runnable ended) {
+        if (!awaitsRemoval || isLeaving || isDone) {
+            return false;
+        }
+        awaitsRemoval = false;
+        isCalling = true;
+        new MappingStore(table)
+                .remove(
+                        mapping(),
+                        () -> {
+                            finish();
+                            ended.run();
+                        },
+                        error -> {
+                            failed(error);
+                            ended.run();
+                        });
+        return true;
     }
 
     private void retireDelivery() {
@@ -261,7 +290,7 @@ final class MappingRun {
         BinaryWriter checkpoint = new BinaryWriter();
         checkpoint.writeByte(CHECKPOINT_FORMAT);
         totals.write(checkpoint);
-        savedCursors.forEach(cursor -> cursor.write(checkpoint));
+        Cursor.writeAll(savedCursors, checkpoint, CURSORS_BYTES_MAX);
         isCalling = true;
         isSaved = false;
         table.write(
@@ -279,6 +308,7 @@ final class MappingRun {
                                 ":progress", MappingItems.encode(saved))),
                 () -> {
                     serial++;
+                    failures = 0;
                     isCalling = false;
                     isSaved = true;
                     then.run();
@@ -289,6 +319,14 @@ final class MappingRun {
     /** The next tick tries again. */
     private void failed(ApiError error) {
         isCalling = false;
+        if (++failures % FAILURES_PER_WARNING == 0) {
+            context.port()
+                    .warn(
+                            "the state of event source mapping "
+                                    + mapping().uuid()
+                                    + " cannot be saved: "
+                                    + error.message());
+        }
         if (isHeld && error instanceof ApiError.ConditionalCheckFailed(var _, var item)) {
             if (item.isPresent() && holderOf(item.get()).equals(holder)) {
                 serial = serialOf(item.get()); // A write whose outcome was unknown has been stored.

@@ -129,16 +129,20 @@ public final class MappingStore {
             String update = claim + " REMOVE #" + pair(before.get().mapping());
             writes.add(new Write(accountKey(mapping), update, isFree, Map.of(":uuid", uuid)));
         }
-        change(
-                writes,
-                () -> then.accept(new Outcome.Saved()),
+        Runnable saved = () -> then.accept(new Outcome.Saved());
+        Consumer<ApiError> refused =
                 error -> {
                     if (error instanceof ApiError.TransactionCanceled canceled) {
                         then.accept(refusal(canceled.reasons(), pair));
                     } else {
                         failed.accept(error);
                     }
-                });
+                };
+        if (before.map(StoredMapping::mapping).equals(Optional.of(mapping))) {
+            table.transact(writes, saved, refused); // Tags are of no concern to consumers.
+        } else {
+            change(writes, saved, refused);
+        }
     }
 
     private static Map<String, AttributeValue> values(

@@ -5,13 +5,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps a copy of all mappings. While none changes, a look costs one small read. */
+/** Keeps a copy of all mappings, without tags. While none changes, a look costs one small read. */
 final class MappingWatch {
     /** The list is read again after a change, which may have been under way the first time. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The router that made a change may have died before it announced the end. */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The pause after a list grows with it, so that a client's changes cannot keep all busy. */
+    private static final long PAUSE_NANOS_PER_MAPPING = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final ConsumerPort port;
     private final MappingStore store;
@@ -58,7 +63,8 @@ final class MappingWatch {
                 Optional.empty(),
                 after,
                 page -> {
-                    page.items().forEach(stored -> found.put(stored.mapping().uuid(), stored));
+                    page.items()
+                            .forEach(stored -> found.put(stored.mapping().uuid(), copyOf(stored)));
                     if (page.last().isPresent()) {
                         list(count, page.last(), found);
                         return;
@@ -68,9 +74,19 @@ final class MappingWatch {
                     changes = count;
                     mappings = found;
                     changed.run();
-                    looked();
+                    port.after(
+                            Math.min(found.size() * PAUSE_NANOS_PER_MAPPING, PAUSE_NANOS_MAX),
+                            this::looked);
                 },
                 _ -> looked());
+    }
+
+    /** An unchanged mapping keeps its copy, which its delivery holds too. */
+    private StoredMapping copyOf(StoredMapping stored) {
+        StoredMapping known = mappings.get(stored.mapping().uuid());
+        return known != null && known.mapping().equals(stored.mapping())
+                ? known
+                : stored.tagged(new TreeMap<>());
     }
 
     private void looked() {

@@ -30,7 +30,7 @@ final class ShardDelivery {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A page of this size may have been ended by a bound of bytes. */
-    private static final long LARGE_PAGE_BYTES = 64 << 10;
+    private static final int LARGE_PAGE_BYTES = 64 << 10;
 
     private static final long RESERVATION_BYTES_MAX = 2 << 20;
 
@@ -164,7 +164,9 @@ final class ShardDelivery {
             noteUnread();
         } else {
             isReading = true;
-            send(new Read(afterLsn, limit, false), limit * recordBytes);
+            long bytes = limit * recordBytes;
+            int bytesMax = Math.clamp(bytes, 2 * LARGE_PAGE_BYTES, GetRecordsRequest.MAX_BYTES);
+            send(new Read(afterLsn, limit, false, bytesMax), bytes);
         }
     }
 
@@ -221,6 +223,13 @@ final class ShardDelivery {
             Lane lane = laneOf(record);
             if (lsn > toLsn || lsn <= lane.readLsn() || !taking.contains(lane)) {
                 continue;
+            }
+            long pauseNanos = delivery.nextPauseNanos();
+            if (pauseNanos > 0) {
+                pause(pauseNanos);
+                lane.postpone(lsn, record.change());
+                toLsn = lsn - 1;
+                break;
             }
             Optional<Bytes> encoded = delivery.encode(record);
             if (encoded.isPresent() && !lane.offer(lsn, record.change(), encoded.get())) {

@@ -46,7 +46,14 @@ public final class TriggerConsumer {
             FunctionPort functions,
             String runId,
             long memoryBytes) {
-        context = new ConsumerContext(port, requests, functions, new DeliveryMemory(memoryBytes));
+        context =
+                new ConsumerContext(
+                        port,
+                        requests,
+                        functions,
+                        new DeliveryMemory(memoryBytes),
+                        new FilterBudget(port),
+                        new Turns(() -> 1));
         TriggerTable table = new TriggerTable(requests);
         watch = new MappingWatch(port, new MappingStore(table), this::changed);
         leases = new Leases(port, table, runId);
@@ -90,6 +97,7 @@ public final class TriggerConsumer {
         context.port().after(TICK_NANOS, this::tick);
         look();
         List.copyOf(runs.values()).forEach(MappingRun::tick);
+        context.memory().serveWaiting();
         startRound();
     }
 

@@ -274,6 +274,16 @@ class MappingOperationsTest {
     }
 
     @Test
+    void tagsDoNotCountAsAChange() {
+        String arn = LAMBDA + "event-source-mapping:" + create("f");
+        long before = changes();
+
+        cluster.end(new MappingRequest.TagResource(arn, List.of(new Tag("a", "1"))));
+
+        assertThat(changes()).isEqualTo(before);
+    }
+
+    @Test
     void aStreamAndAFunctionHaveOneMapping() {
         String other = create("g");
         overtake(creation("f"));

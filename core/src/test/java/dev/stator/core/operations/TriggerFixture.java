@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
+import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.triggers.ConsumerPort;
@@ -34,6 +35,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -58,6 +60,9 @@ abstract class TriggerFixture {
     Optional<String> bucketFailure = Optional.empty();
     int concurrency = 1;
     int recordBytes = 100;
+    int filterSteps;
+    int encodings;
+    Predicate<ApiRequest> fails = _ -> false;
     long memoryBytes = 32 << 20;
     int featureLevel = FeatureLevel.TRIGGERS;
 
@@ -160,7 +165,7 @@ abstract class TriggerFixture {
                 Consumer<ApiResponse> answered,
                 Consumer<ApiError> failed) {
             requests.add(request);
-            if (isCutOff) {
+            if (isCutOff || fails.test(request)) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
             } else {
                 after(MILLI, () -> runNow(request, answered, failed));
@@ -174,14 +179,24 @@ abstract class TriggerFixture {
 
         @Override
         public Encoder encoder(Mapping mapping) {
-            return record -> {
-                Item item = record.change().images().newImage().orElseThrow();
-                int number = Integer.parseInt(TriggerTable.text(item, "number"));
-                sequenceNumbers.put(number, record.change().sequenceNumber());
-                String text = number + " ".repeat(recordBytes);
-                return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, recordBytes))
-                        .filter(_ ->
-                                number % 2 == 1 || mapping.settings().filterPatterns().isEmpty());
+            return new MeteredEncoder() {
+                @Override
+                public int lastSteps() {
+                    return mapping.settings().filterPatterns().isEmpty() ? 0 : filterSteps;
+                }
+
+                @Override
+                public Optional<Bytes> encode(StreamRecord record) {
+                    encodings++;
+                    Item item = record.change().images().newImage().orElseThrow();
+                    int number = Integer.parseInt(TriggerTable.text(item, "number"));
+                    sequenceNumbers.put(number, record.change().sequenceNumber());
+                    String text = number + " ".repeat(recordBytes);
+                    return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, recordBytes))
+                            .filter(_ ->
+                                    number % 2 == 1
+                                            || mapping.settings().filterPatterns().isEmpty());
+                }
             };
         }
 

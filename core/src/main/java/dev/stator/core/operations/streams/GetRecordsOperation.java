@@ -35,8 +35,6 @@ import java.util.concurrent.TimeUnit;
  * about streams that are disabled, and about those whose tables are gone.
  */
 public final class GetRecordsOperation {
-    /** 1 MB. */
-    private static final int MAX_BYTES = 1 << 20;
 
     private final GetRecordsRequest request;
     private final OperationContext context;
@@ -133,7 +131,7 @@ public final class GetRecordsOperation {
                 new ReadChanges(
                         place.afterLsn(),
                         source.untilLsn(),
-                        new PageBounds(entriesMax(), MAX_BYTES),
+                        new PageBounds(entriesMax(), request.bytesMax()),
                         false,
                         request.waitMillis()),
                 iterator.isPatient(),
@@ -174,7 +172,8 @@ public final class GetRecordsOperation {
             iterator = iterator.fromRecordAt(change.timestampMicros());
             StreamRecord record = shard.of(change, iterator.numbers());
             bytes += record.change().sizeBytes();
-            boolean isFull = bytes > MAX_BYTES || records.size() == request.limit();
+            boolean isFull =
+                    bytes > GetRecordsRequest.MAX_BYTES || records.size() == request.limit();
             if (isFull && !records.isEmpty()) {
                 readTo = change.lsn() - 1;
                 break;

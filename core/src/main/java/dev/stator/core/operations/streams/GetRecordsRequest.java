@@ -10,14 +10,18 @@ import dev.stator.core.operations.context.OperationContext;
  * @param limit records at most
  * @param waitMillis how long the read may wait for a record where there is none; no client sets it.
  *     An empty page can come sooner, so a reader must pause after one that came at once
+ * @param bytesMax the page ends with the record that reaches this size; no client sets it
  */
-public record GetRecordsRequest(String shardIterator, int limit, int waitMillis)
+public record GetRecordsRequest(String shardIterator, int limit, int waitMillis, int bytesMax)
         implements ApiRequest {
     /** What is taken where the request names none, and the most that it may name. */
     public static final int MAX_LIMIT = 1_000;
 
+    /** 1 MB. */
+    public static final int MAX_BYTES = 1 << 20;
+
     public GetRecordsRequest(String shardIterator, int limit) {
-        this(shardIterator, limit, 0);
+        this(shardIterator, limit, 0, MAX_BYTES);
     }
 
     @Override

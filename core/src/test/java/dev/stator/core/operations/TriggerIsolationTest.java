@@ -1,0 +1,217 @@
+package dev.stator.core.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.operations.items.UpdateItemRequest;
+import dev.stator.core.operations.queries.QueryRequest;
+import dev.stator.core.operations.streams.DescribeStreamRequest;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
+import dev.stator.core.triggers.MappingProgress;
+import dev.stator.core.triggers.StoredMapping.State;
+import dev.stator.core.triggers.TriggerTable;
+import dev.stator.model.Item;
+import org.junit.jupiter.api.Test;
+
+/** What one mapping may cost the others, and how it shows that it is held up. */
+class TriggerIsolationTest extends TriggerFixture {
+    private static final String ID = "mapping";
+
+    private MappingProgress progress(String uuid) {
+        return find(uuid).orElseThrow().progress();
+    }
+
+    private long count(Class<? extends ApiRequest> type) {
+        return requests.stream().filter(type::isInstance).count();
+    }
+
+    /** Starts more stalled mappings than the memory has room for with one record each. */
+    private Host stall(int functions, long millis) {
+        memoryBytes = 1 << 20;
+        recordBytes = 60_000;
+        callMillis = event -> event.mapping().uuid().equals(ID) ? 5L : millis;
+        function = event -> event.mapping().uuid().equals(ID) ? SUCCESS : FAILURE;
+        put(20);
+        for (int i = 0; i < 30; i++) {
+            settings.function = "stalled" + i % functions;
+            create("a" + i);
+            createTableAgain();
+        }
+        settings.function = FUNCTION;
+        return start();
+    }
+
+    /** A stream and a function have only one mapping, so the next one needs another stream. */
+    private void createTableAgain() {
+        cluster.end(new DeleteTableRequest(TABLE));
+        pass(1);
+        createTable(1);
+        put(20);
+    }
+
+    @Test
+    void mappingsThatWaitForAStalledFunctionGiveWay() {
+        createTable(1);
+        stall(1, 900_000);
+        pass(3);
+
+        create(ID);
+        pass(5);
+
+        assertThat(progress(ID).delivered()).isEqualTo(20);
+    }
+
+    @Test
+    void functionsThatHaveTimedOutLeaveMemoryToTheOthers() {
+        createTable(1);
+        Host host = stall(30, 20_000);
+        pass(8);
+        assertThat(range(0, 29))
+                .map(i -> progress("a" + i).lastResult())
+                .contains("PROBLEM: Records wait for memory that other mappings hold");
+        pass(80);
+
+        create(ID);
+        pass(3);
+
+        assertThat(progress(ID).delivered()).isEqualTo(20);
+        assertThat(host.consumer.status()).allMatch(status -> status.invocations() > 0);
+    }
+
+    @Test
+    void aCostlyFilterIsPacedAndHoldsUpNoOtherMapping() {
+        filterSteps = 1_000_000;
+        createTable(1);
+        put(50);
+        create(ID);
+        settings.function = "filtered";
+        settings.passesOddOnly = true;
+        create("costly");
+        Host host = start();
+        pass(3);
+        assertThat(progress(ID).delivered()).isEqualTo(50);
+        assertThat(encodings - 50).isBetween(10, 17);
+        assertThat(host.consumer.status().getFirst().oldestAgeMillis()).isGreaterThan(2_000);
+
+        pass(10);
+
+        assertThat(progress("costly").delivered()).isEqualTo(25);
+    }
+
+    @Test
+    void aPageOfUnexpectedlyLargeRecordsEndsNearItsReservation() {
+        createTable(1);
+        put(1);
+        for (int number = 2; number <= 10; number++) {
+            Item item = TestItems.item("a", "k", "number", "" + number, "b", "x".repeat(150_000));
+            cluster.end(Requests.put(TABLE, item));
+        }
+        create(ID);
+        start();
+        while (encodings < 2) {
+            pass(0.0005);
+        }
+        assertThat(encodings).isEqualTo(2);
+
+        pass(1);
+
+        assertThat(received()).isEqualTo(range(1, 10));
+    }
+
+    @Test
+    void aMappingFallsBehindWhileItsShardsCannotBeListed() {
+        createTable(1);
+        create(ID);
+        fails = DescribeStreamRequest.class::isInstance;
+        Host host = start();
+        pass(10);
+        assertThat(host.consumer.status().getFirst().oldestAgeMillis()).isGreaterThan(9_000);
+
+        fails = _ -> false;
+        pass(1);
+
+        assertThat(host.consumer.status().getFirst().oldestAgeMillis()).isZero();
+    }
+
+    @Test
+    void shardsThatEndOneAfterTheOtherShareAList() {
+        createTable(100);
+        put(300);
+        rollOver();
+        create(ID);
+        start();
+        pass(2);
+
+        assertThat(received()).hasSize(300);
+        assertThat(count(DescribeStreamRequest.class)).isLessThan(60);
+    }
+
+    @Test
+    void savesThatKeepFailingAreLogged() {
+        createTable(1);
+        create(ID);
+        start();
+        pass(1);
+        fails =
+                request ->
+                        request instanceof UpdateItemRequest write
+                                && TriggerTable.ItemKey.of(write.key())
+                                        .partition()
+                                        .equals("mappings");
+        put(1);
+
+        pass(40);
+
+        assertThat(warnings).singleElement().asString().contains(ID, "cannot be saved");
+    }
+
+    @Test
+    void mappingsAreRemovedOneAtATime() {
+        createTable(1);
+        for (int i = 0; i < 5; i++) {
+            settings.function = FUNCTION + i;
+            create(ID + i);
+        }
+        Host host = start();
+        pass(1.5);
+        for (int i = 0; i < 5; i++) {
+            settings.function = FUNCTION + i;
+            update(ID + i, State.DELETING);
+        }
+        host.consumer.look();
+        while (count(TransactWriteItemsRequest.class) == 0) {
+            pass(0.001);
+        }
+        assertThat(count(TransactWriteItemsRequest.class)).isOne();
+
+        pass(1);
+
+        assertThat(range(0, 4)).allMatch(i -> find(ID + i).isEmpty());
+    }
+
+    @Test
+    void constantChangesDoNotKeepTheMappingsBeingRead() {
+        createTable(1);
+        settings.isEnabled = false;
+        for (int i = 0; i < 50; i++) {
+            settings.function = FUNCTION + i;
+            create(ID + i);
+        }
+        Host host = start();
+        pass(0.5);
+        requests.clear();
+
+        for (int i = 0; i < 40; i++) {
+            update(ID + 49, State.UPDATING);
+            host.consumer.look();
+            pass(0.005);
+        }
+
+        assertThat(
+                        requests.stream()
+                                .filter(request ->
+                                        request instanceof QueryRequest
+                                                && request.toString().contains("mappings")))
+                .hasSizeBetween(1, 3);
+    }
+}
