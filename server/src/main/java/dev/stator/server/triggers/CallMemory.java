@@ -1,7 +1,9 @@
 package dev.stator.server.triggers;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Shares memory among calls that may stall. An owner gets more only while it holds less than is
@@ -20,14 +22,23 @@ final class CallMemory {
 
     /**
      * Waits for the bytes. A call that needs more than half counts as half, or it might never run.
+     *
+     * @return false if they did not become free in time
      */
-    synchronized void take(String owner, long wantedBytes) throws InterruptedException {
+    synchronized boolean take(String owner, long wantedBytes, Duration wait)
+            throws InterruptedException {
+        long endNanos = System.nanoTime() + wait.toNanos();
         long bytes = Math.min(wantedBytes, totalBytes / 2);
         while (held.getOrDefault(owner, 0L) + bytes > freeBytes) {
-            wait();
+            long leftNanos = endNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
         freeBytes -= bytes;
         held.merge(owner, bytes, Long::sum);
+        return true;
     }
 
     synchronized void giveBack(String owner, long wantedBytes) {

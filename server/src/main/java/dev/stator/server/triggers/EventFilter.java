@@ -21,13 +21,31 @@ public final class EventFilter {
     static final int STEPS_MAX = 1_000_000;
 
     private static final int CHARS_PER_STEP = 8;
+    private static final int STEPS_PER_PARSED_CHAR = 2;
 
     private final List<EventPattern> patterns;
+    private final int chars;
     private int steps;
+
+    /** The work that nobody has accounted for yet, parsing included. */
+    private int untakenSteps;
 
     /** Takes patterns without a {@linkplain #problemOf problem}. */
     EventFilter(List<String> patterns) {
         this.patterns = patterns.stream().map(PatternReader::read).toList();
+        chars = patterns.stream().mapToInt(String::length).sum();
+        untakenSteps = STEPS_PER_PARSED_CHAR * chars;
+    }
+
+    int chars() {
+        return chars;
+    }
+
+    /** Returns the steps since the last call. */
+    int takeSteps() {
+        int taken = untakenSteps;
+        untakenSteps = 0;
+        return taken;
     }
 
     /** Returns why a text is no pattern, in words for the client. Any thread may call it. */
@@ -43,9 +61,12 @@ public final class EventFilter {
     boolean passes(StreamRecord record, String streamArn) {
         steps = 0;
         EventFields event = new EventFields(record, streamArn);
-        return patterns.isEmpty()
-                || patterns.stream().anyMatch(pattern -> matches(pattern, event))
-                || steps > STEPS_MAX;
+        boolean passes =
+                patterns.isEmpty()
+                        || patterns.stream().anyMatch(pattern -> matches(pattern, event))
+                        || steps > STEPS_MAX;
+        untakenSteps += steps;
+        return passes;
     }
 
     private boolean matches(EventPattern pattern, @Nullable Object value) {

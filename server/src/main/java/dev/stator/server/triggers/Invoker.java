@@ -1,6 +1,7 @@
 package dev.stator.server.triggers;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferSpec;
@@ -12,9 +13,11 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.FunctionEntry;
 import dev.stator.server.config.Functions;
 import dev.stator.server.outbound.ClientConnection;
+import dev.stator.storage.archive.objects.StoreCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +49,11 @@ final class Invoker implements FunctionPort, AutoCloseable {
     /** Less than servers commonly keep an idle connection, so that few are found closed. */
     private static final long IDLE_MILLIS = 1_000;
 
+    /** A call must start before another router can take the function's lease. */
+    private static final Duration MEMORY_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration BUCKET_CALL_MAX = Duration.ofSeconds(60);
+    private static final String NO_MEMORY = "other calls hold all memory for calls";
     private static final int IDLE_CONNECTIONS_MAX = 16;
     private static final long LOG_EVERY_MILLIS = 60_000;
     private static final int LOGGED_LENGTH_MAX = 300;
@@ -58,6 +66,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("trigger-call").factory());
     private final List<Idle> idle = new ArrayList<>();
+    private final ParsedFilters filters = new ParsedFilters();
 
     /** The functions and buckets of which a failure was logged lately. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -91,7 +100,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     @Override
     public Encoder encoder(Mapping mapping) {
-        return new LambdaEvent(mapping);
+        return new LambdaEvent(mapping, filters);
     }
 
     @Override
@@ -110,6 +119,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
                             "function " + name,
                             CALL_BYTES,
                             () -> call.run(connection, details -> log("function " + name, details)),
+                            new Invocation.NotStarted(NO_MEMORY),
                             new Invocation.Failed(INTERNAL_ERROR));
             inLoop(() -> {
                 keep(name, connection);
@@ -159,10 +169,30 @@ final class Invoker implements FunctionPort, AutoCloseable {
                     within(
                             "bucket " + bucket,
                             record.sizeBytes(),
-                            () -> write(bucket, record),
+                            () -> abortingAfter(BUCKET_CALL_MAX, loop, () -> write(bucket, record)),
+                            Optional.of(NO_MEMORY),
                             Optional.of(INTERNAL_ERROR));
             inLoop(() -> then.accept(failure));
         });
+    }
+
+    /**
+     * Runs a step whose calls to a store fail after a time. A directory then gets threads of its
+     * own, so a mount that hangs holds no carrier of the virtual threads.
+     */
+    static <T> T abortingAfter(Duration limit, ScheduledExecutorService timer, Supplier<T> step) {
+        StoreCalls calls = new StoreCalls(System::nanoTime);
+        long nanos = limit.toNanos();
+        ScheduledFuture<?> watch =
+                timer.scheduleWithFixedDelay(
+                        () -> calls.abortAfter(nanos), nanos, nanos / 10, NANOSECONDS);
+        List<T> outcome = new ArrayList<>();
+        try {
+            calls.run(() -> outcome.add(step.get()));
+        } finally {
+            watch.cancel(false);
+        }
+        return outcome.getFirst();
     }
 
     private Optional<String> write(String name, FailureRecord record) {
@@ -184,9 +214,11 @@ final class Invoker implements FunctionPort, AutoCloseable {
     }
 
     /** Runs a call once there is memory for it. Even after a bug the consumer gets an outcome. */
-    private <T> T within(String owner, long bytes, Supplier<T> call, T afterBug) {
+    private <T> T within(String owner, long bytes, Supplier<T> call, T withoutMemory, T afterBug) {
         try {
-            memory.take(owner, bytes);
+            if (!memory.take(owner, bytes, MEMORY_WAIT)) {
+                return withoutMemory;
+            }
         } catch (InterruptedException _) {
             return afterBug; // The process stops, and nobody takes the outcome.
         }

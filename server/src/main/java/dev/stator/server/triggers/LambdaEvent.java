@@ -14,19 +14,21 @@ import java.util.List;
 import java.util.Optional;
 
 /** Writes the events of one revision of a mapping. Owned by one thread. */
-final class LambdaEvent implements FunctionPort.Encoder {
+final class LambdaEvent implements FunctionPort.MeteredEncoder {
     private static final ApiJson JSON = new ApiJson();
     private static final byte[] START = "{\"Records\":[".getBytes(UTF_8);
     private static final byte[] COMMA = {','};
     private static final byte[] END = {']', '}'};
 
     private final String streamArn;
-    private final EventFilter filter;
+    private final List<String> patterns;
+    private final ParsedFilters filters;
+    private int lastSteps;
 
-    LambdaEvent(Mapping mapping) {
-
+    LambdaEvent(Mapping mapping, ParsedFilters filters) {
+        this.filters = filters;
         streamArn = streamArnOf(mapping);
-        filter = new EventFilter(mapping.settings().filterPatterns());
+        patterns = mapping.settings().filterPatterns();
     }
 
     static String streamArnOf(Mapping mapping) {
@@ -35,12 +37,20 @@ final class LambdaEvent implements FunctionPort.Encoder {
 
     @Override
     public Optional<Bytes> encode(StreamRecord record) {
-        if (!filter.passes(record, streamArn)) {
+        EventFilter filter = filters.of(patterns);
+        boolean passes = filter.passes(record, streamArn);
+        lastSteps = filter.takeSteps();
+        if (!passes) {
             return Optional.empty();
         }
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         JSON.writeEventRecord(record, streamArn, text);
         return Optional.of(Bytes.wrap(text.toByteArray()));
+    }
+
+    @Override
+    public int lastSteps() {
+        return lastSteps;
     }
 
     /** Returns the text of an event in parts, which share the memory of its records. */

@@ -34,12 +34,17 @@ class EventFilterTest {
 
     private static String eventOf(StreamRecord record) {
         return new String(
-                new LambdaEvent(Mappings.of("u", true)).encode(record).orElseThrow().unsafeArray(),
+                new LambdaEvent(Mappings.of("u", true), new ParsedFilters())
+                        .encode(record)
+                        .orElseThrow()
+                        .unsafeArray(),
                 UTF_8);
     }
 
     private static boolean passes(StreamRecord record, String... patterns) {
-        return new LambdaEvent(Mappings.of("u", true, patterns)).encode(record).isPresent();
+        return new LambdaEvent(Mappings.of("u", true, patterns), new ParsedFilters())
+                .encode(record)
+                .isPresent();
     }
 
     private static StreamRecord recordWith(String name, AttributeValue value) {
@@ -251,6 +256,24 @@ class EventFilterTest {
     void aWrongPatternIsRefusedWithItsReason(String pattern, String reason) {
         assertThat(EventFilter.problemOf(pattern.replace('\'', '"')).orElseThrow())
                 .contains(reason);
+    }
+
+    @Test
+    void aFilterThatWasNotUsedLatelyIsParsedAgainAtACost() {
+        ParsedFilters filters = new ParsedFilters();
+        String pattern = "{\"a\":[1]}" + " ".repeat(4_000);
+        LambdaEvent event = new LambdaEvent(Mappings.of("u", true, pattern), filters);
+        StreamRecord record = recordWith("x", new AttributeValue.S("v"));
+        event.encode(record);
+        event.encode(record);
+        assertThat(event.lastSteps()).isBetween(1, 100);
+
+        for (int i = 1; i <= ParsedFilters.CHARS_MAX / 4_000; i++) {
+            filters.of(List.of(pattern + " ".repeat(i)));
+        }
+        event.encode(record);
+
+        assertThat(event.lastSteps()).isGreaterThan(4_000);
     }
 
     @Test
