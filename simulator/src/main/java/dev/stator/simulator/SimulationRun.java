@@ -33,6 +33,7 @@ import dev.stator.simulator.workload.IndexClient;
 import dev.stator.simulator.workload.SimulatedTable;
 import dev.stator.simulator.workload.StreamReading;
 import dev.stator.simulator.workload.Tally;
+import dev.stator.simulator.workload.TriggerClient;
 import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,7 @@ public final class SimulationRun {
     private final Optional<ScrubbedHistory> scrub;
     private final Optional<ArchivedHistory> archive;
     private final Optional<ThrottledHistory> throttling;
+    private final Optional<TriggerClient> triggers;
 
     /** The feature level that the cluster begins at. */
     private final int firstLevel;
@@ -168,6 +170,15 @@ public final class SimulationRun {
         this.scrub = drawScrub();
         this.archive = drawArchive();
         this.throttling = drawThrottling();
+        this.triggers = drawTriggers();
+    }
+
+    private Optional<TriggerClient> drawTriggers() {
+        boolean hasTriggers =
+                options.bug() == PlantedBug.NONE
+                        ? streamed && large.isEmpty() && throttling.isEmpty() && scrub.isEmpty()
+                        : options.bug().needsTriggers();
+        return hasTriggers ? Optional.of(new TriggerClient(workload)) : Optional.empty();
     }
 
     private Optional<ThrottledHistory> drawThrottling() {
@@ -274,6 +285,7 @@ public final class SimulationRun {
                 indexed
                         ? INDEXED_PARTITIONS_MAX
                         : expiring ? EXPIRING_PARTITIONS_MAX : PARTITIONS_MAX);
+        triggers.ifPresent(TriggerClient::start);
         workload.start(options.clients());
         Optional<StreamReading> reader =
                 rolling ? Optional.of(workload.followStreams()) : Optional.empty();
@@ -286,12 +298,7 @@ public final class SimulationRun {
         throttling.ifPresent(ThrottledHistory::start);
         simulation.runFor(options.faultSeconds() * SECOND);
 
-        simulation.note("faults stop");
-        nemesis.stop();
-        archive.ifPresent(ArchivedHistory::stopFaults);
-        upgrade.ifPresent(RollingUpgrade::finish);
-        throttling.ifPresent(ThrottledHistory::stopFaults);
-
+        stopFaults();
         checkers.progress().calm();
         checkers.expiries().calm();
         simulation.runFor(ProgressChecker.RECOVERY_NANOS);
@@ -321,6 +328,15 @@ public final class SimulationRun {
             workload.checkTransactions();
         }
         return verdict();
+    }
+
+    private void stopFaults() {
+        simulation.note("faults stop");
+        nemesis.stop();
+        archive.ifPresent(ArchivedHistory::stopFaults);
+        upgrade.ifPresent(RollingUpgrade::finish);
+        throttling.ifPresent(ThrottledHistory::stopFaults);
+        triggers.ifPresent(TriggerClient::stopFaults);
     }
 
     private void addTables() {
@@ -397,7 +413,9 @@ public final class SimulationRun {
         simulation.runUntil(
                 () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
         workload.expiring().ifPresent(ExpiringTable::awaitExpiries);
+        triggers.ifPresent(TriggerClient::awaitEnabled);
         readStreams(reader);
+        triggers.ifPresent(TriggerClient::finish);
         archive.ifPresent(ArchivedHistory::restoreLast);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add("prepared items", held));
@@ -562,6 +580,7 @@ public final class SimulationRun {
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));
         }
+        triggers.ifPresent(_ -> summary.add(checkers.triggers().summary()));
         summary.add(extentOf(simulation));
         return new Verdict(
                 seed,

@@ -40,6 +40,7 @@ public final class Checkers implements ClusterObserver {
     private final ProgressChecker progress;
     private final IndexChecker indexes;
     private final StreamChecker streams;
+    private final TriggerChecker triggers;
     private final ExpiryChecker expiries;
     private final ExpiryOrderChecker expiryOrder;
     private final SerializabilityChecker serializability;
@@ -64,6 +65,7 @@ public final class Checkers implements ClusterObserver {
                         violations, () -> simulation.happened(RareEvent.BLIND_DELETE));
         this.indexes = new IndexChecker(violations);
         this.streams = new StreamChecker(violations);
+        this.triggers = new TriggerChecker(simulation, guarantees, violations);
         this.expiries = new ExpiryChecker(simulation, violations);
         this.expiryOrder = new ExpiryOrderChecker(expiries);
         this.serializability = new SerializabilityChecker(violations);
@@ -71,7 +73,7 @@ public final class Checkers implements ClusterObserver {
         this.log =
                 new LogAgreementChecker(
                         violations,
-                        List.of(versions, prefix, indexes, streams, expiries),
+                        List.of(versions, prefix, indexes, streams, triggers, expiries),
                         batch -> {
                             restores.committed(batch);
                             if (isShared(batch)) {
@@ -142,6 +144,10 @@ public final class Checkers implements ClusterObserver {
 
     public StreamChecker streams() {
         return streams;
+    }
+
+    public TriggerChecker triggers() {
+        return triggers;
     }
 
     public ExpiryChecker expiries() {

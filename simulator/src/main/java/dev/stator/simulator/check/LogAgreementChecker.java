@@ -5,6 +5,7 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -130,15 +131,20 @@ public final class LogAgreementChecker {
         return items;
     }
 
-    /** The ledger is a table; its records do not have the key that all items of clients have. */
+    /**
+     * The ledger is a table; its records do not have the key that all items of clients have. The
+     * table of triggers is known by its first item, the count of changes.
+     */
     private boolean isOfClients(StoreWrite write) {
         if (write.key().length < Long.BYTES) {
             return true;
         }
         long table = ByteBuffer.wrap(write.key()).getLong();
-        if (write instanceof StoreWrite.Put(var _, StoreValue value)
-                && StoredItem.parse(value).item().get(ItemForm.PARTITION_KEY) == null) {
-            ignored.add(table);
+        if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
+            AttributeValue key = StoredItem.parse(value).item().get(ItemForm.PARTITION_KEY);
+            if (key == null || key.equals(new AttributeValue.S("changes"))) {
+                ignored.add(table);
+            }
         }
         return !ignored.contains(table);
     }

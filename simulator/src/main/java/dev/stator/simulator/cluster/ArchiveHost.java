@@ -10,7 +10,7 @@ import dev.stator.storage.archive.spool.ClockFile;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the threads that use the archive need of their run of a node. */
+/** What the archive's threads and the stream consumer need of their run of a node. */
 interface ArchiveHost extends ProcessTime {
     NodeId id();
 

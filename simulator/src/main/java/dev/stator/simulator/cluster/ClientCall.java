@@ -2,11 +2,40 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.model.error.ApiError;
+import java.util.function.Consumer;
 
 /** A client that waits for the end of its request; exactly one of the three ends is called. */
 public interface ClientCall {
+    String ACCOUNT = "000000000000";
+
+    /** Returns a call that fails if it is lost. */
+    static ClientCall of(
+            String accountId, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
+        return new ClientCall() {
+            @Override
+            public String accountId() {
+                return accountId;
+            }
+
+            @Override
+            public void answered(ApiResponse response) {
+                answered.accept(response);
+            }
+
+            @Override
+            public void failed(ApiError error) {
+                failed.accept(error);
+            }
+
+            @Override
+            public void lost() {
+                failed.accept(new ApiError.InternalServerError("the connection is lost"));
+            }
+        };
+    }
+
     default String accountId() {
-        return RouterProcess.ACCOUNT;
+        return ACCOUNT;
     }
 
     void answered(ApiResponse response);

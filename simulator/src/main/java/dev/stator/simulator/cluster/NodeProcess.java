@@ -14,6 +14,7 @@ import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ThrottlingSetting;
@@ -75,6 +76,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
     private final AdminProcess admin;
     private final RouterProcess router;
     private final Optional<CanaryProcess> canary;
+    private final Optional<TriggerProcess> triggers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private boolean alive = true;
@@ -141,6 +143,14 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
                                         node.starts(),
                                         node.cluster().network()::send,
                                         prober));
+        this.triggers = newTriggers();
+    }
+
+    private Optional<TriggerProcess> newTriggers() {
+        return node.cluster()
+                .triggers()
+                .filter(_ -> node.place().has(NodeRole.ROUTER))
+                .map(wiring -> new TriggerProcess(this, node.name(), router::request, wiring));
     }
 
     private static List<NodeId> ids(NodeList nodes) {
@@ -173,10 +183,12 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
 
     void handOver() {
         run(() -> shards.forEach(ShardProcess::handOver));
+        run(() -> triggers.ifPresent(TriggerProcess::stop));
     }
 
     boolean hasHandedOver() {
-        return shards.stream().allMatch(ShardProcess::hasHandedOver);
+        return shards.stream().allMatch(ShardProcess::hasHandedOver)
+                && triggers.map(TriggerProcess::hasStopped).orElse(true);
     }
 
     /** Of another node, as far as this one has heard of it. */
@@ -263,6 +275,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
         spool.ifPresent(SpoolProcess::start);
         admin.start();
         router.start();
+        triggers.ifPresent(TriggerProcess::start);
         canary.ifPresent(role -> role.start(node.known().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }

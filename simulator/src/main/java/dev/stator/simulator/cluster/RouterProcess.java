@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 
 /** A node's request router, and the clients that are connected to it. */
 final class RouterProcess {
-    static final String ACCOUNT = "000000000000";
+    static final String ACCOUNT = ClientCall.ACCOUNT;
     private static final String REGION = "local";
 
     private static final long TICK_NANOS = 5_000_000;

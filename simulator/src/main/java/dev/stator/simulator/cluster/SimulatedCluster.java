@@ -96,6 +96,7 @@ public final class SimulatedCluster {
             List.of(NodeRole.LOG, NodeRole.MEMDS, NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.ROUTER);
 
     private Optional<CanaryProcess.Prober> prober = Optional.empty();
+    private Optional<TriggerProcess.Wiring> triggers = Optional.empty();
     private final Simulation simulation;
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
@@ -232,6 +233,15 @@ public final class SimulatedCluster {
 
     Optional<CanaryProcess.Prober> prober() {
         return prober;
+    }
+
+    /** Gives the routers that start from now on a stream consumer. */
+    public void addTriggers(TriggerProcess.Wiring added) {
+        triggers = Optional.of(added);
+    }
+
+    Optional<TriggerProcess.Wiring> triggers() {
+        return triggers;
     }
 
     public Setup setup() {

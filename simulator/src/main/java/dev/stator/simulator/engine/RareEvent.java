@@ -187,6 +187,8 @@ public enum RareEvent {
     WRONG_PLACE("a cluster starts with an empty or missing archive"),
     CLUSTER_RESTORED("a new cluster restores the archive of a lost one"),
     HISTORY_ASKED_FOR("restore-cluster asks which of two histories is meant"),
+    CONSUMER_EXPIRED("a stream consumer declares another one dead"),
+    BATCH_GIVEN_UP("a trigger gives up a batch"),
     REQUEST_THROTTLED("a client is throttled"),
     PARTITION_THROTTLED("a partition refuses a call for its cap"),
     TRANSACTION_OVER_CAP("a transaction that has begun overdraws the bucket of a partition"),

@@ -49,6 +49,8 @@ public enum PlantedBug {
     SKIP_SWEEP("the repair of an index leaves the entries that no item has any more"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen"),
+    FORGET_SHARD_PARENTS("a trigger reads a shard without waiting for its parent"),
+    FAILURE_AS_SUCCESS("a trigger takes every answer of its function for a success"),
     APPLY_OUT_OF_RANGE("a parent applies a write to a key that it has split off"),
     SERVE_FROM_BOTH_HALVES(
             "a parent goes on serving consistent reads of keys that it has split off"),
@@ -95,12 +97,20 @@ public enum PlantedBug {
                 || this == FORGET_CHANGES_OF_OTHERS
                 || this == SKIP_HEALED_RECORD
                 || this == SKIP_RECORDS_AT_SPLIT
+                || needsTriggers()
                 || needsRollOver();
     }
 
     /** Whether the mistake shows only where shards of streams end while clients write. */
     public boolean needsRollOver() {
-        return this == END_SHARDS_EARLY || this == REPEAT_RECORDS_AT_SPLIT;
+        return this == END_SHARDS_EARLY
+                || this == REPEAT_RECORDS_AT_SPLIT
+                || this == FORGET_SHARD_PARENTS;
+    }
+
+    /** Whether the mistake shows only in what functions are given. */
+    public boolean needsTriggers() {
+        return this == FORGET_SHARD_PARENTS || this == FAILURE_AS_SUCCESS;
     }
 
     /** Whether the mistake shows only where partitions are split. */

@@ -1,0 +1,34 @@
+package dev.stator.simulator.plant;
+
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.DescribeStreamResponse;
+import dev.stator.core.operations.api.StreamDescription;
+import java.util.List;
+import java.util.Optional;
+
+/** Hides from a stream consumer which shard each shard goes on from. */
+public final class ForgetsParents {
+    private ForgetsParents() {}
+
+    public static ApiResponse in(ApiResponse response) {
+        if (!(response instanceof DescribeStreamResponse(StreamDescription stream))) {
+            return response;
+        }
+        List<StreamDescription.Shard> orphans =
+                stream.shards().stream()
+                        .map(shard ->
+                                new StreamDescription.Shard(
+                                        shard.shardId(),
+                                        Optional.empty(),
+                                        shard.startingSequenceNumber(),
+                                        shard.endingSequenceNumber()))
+                        .toList();
+        return new DescribeStreamResponse(
+                new StreamDescription(
+                        stream.stream(),
+                        stream.settings(),
+                        stream.keySchema(),
+                        orphans,
+                        stream.lastEvaluatedShardId()));
+    }
+}

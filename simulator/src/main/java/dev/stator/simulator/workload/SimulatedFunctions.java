@@ -1,0 +1,235 @@
+package dev.stator.simulator.workload;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.items.DeleteItemRequest;
+import dev.stator.core.triggers.FunctionPort;
+import dev.stator.core.triggers.FunctionPort.Invocation;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.RequestPort;
+import dev.stator.core.triggers.TriggerConsumer;
+import dev.stator.core.triggers.TriggerTable;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemKey;
+import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.TriggerChecker;
+import dev.stator.simulator.check.TriggerChecker.Call;
+import dev.stator.simulator.check.TriggerChecker.Change;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.TriggerProcess;
+import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Two functions and a bucket. Until the faults stop they fail, stall and report failed records, and
+ * one router does not know the second function.
+ */
+final class SimulatedFunctions implements TriggerProcess.Wiring {
+    static final List<String> NAMES = List.of("first", "second");
+
+    private static final Latency CALL = Latency.micros(200, 15_000).withTail(0.01, 3_000_000);
+    private static final Latency CALM_CALL = Latency.micros(200, 5_000);
+    private static final int PADDING_BYTES_MAX = 1_500;
+    private static final int ROUTERS_MIN = 3;
+
+    /** After the last fault: until a node is back, its heartbeat has expired, and that is seen. */
+    private static final long DOUBT_NANOS = 2 * ProgressChecker.RECOVERY_NANOS;
+
+    private final Workload workload;
+    private final Simulation simulation;
+    private final TriggerChecker checker;
+    private final SplittableRandom random;
+    private final int concurrency;
+    private final long memoryBytes;
+
+    /** One call in so many goes wrong. */
+    private final int failingOneIn;
+
+    /** The latest run on each node. */
+    private final SortedMap<String, Run> runs = new TreeMap<>();
+
+    private long calmSinceNanos = Long.MAX_VALUE;
+    private int starts;
+
+    SimulatedFunctions(Workload workload, SplittableRandom random) {
+        this.workload = workload;
+        this.simulation = workload.cluster().simulation();
+        this.checker = workload.checkers().triggers();
+        this.random = random;
+        concurrency = random.nextBoolean() ? 1 : 2 + random.nextInt(4);
+        memoryBytes = random.nextBoolean() ? 64 << 10 : 16 << 20;
+        failingOneIn = List.of(4, 20, 1_000).get(random.nextInt(3));
+    }
+
+    void calm() {
+        calmSinceNanos = simulation.nowNanos();
+    }
+
+    private boolean goesWrong() {
+        return calmSinceNanos == Long.MAX_VALUE && random.nextInt(failingOneIn) == 0;
+    }
+
+    /** Returns whether no running consumer has a mapping or holds memory. */
+    boolean areIdle() {
+        return running()
+                .allMatch(run -> run.consumer.status().isEmpty() && run.consumer.heldBytes() == 0);
+    }
+
+    @Override
+    public TriggerConsumer consumerOf(TriggerProcess process) {
+        Run run = new Run(process, process.nodeName() + "#" + ++starts);
+        runs.put(process.nodeName(), run);
+        return run.consumer;
+    }
+
+    private Stream<Run> running() {
+        return workload.cluster().nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .flatMap(node -> Optional.ofNullable(runs.get(node.name())).stream());
+    }
+
+    /** The ports of one run of a consumer. */
+    private final class Run implements FunctionPort, RequestPort {
+        private final TriggerProcess process;
+        private final String id;
+        private final PlantedBug bug = workload.cluster().setup().bug();
+        private final boolean knowsAll;
+        private final TriggerConsumer consumer;
+
+        Run(TriggerProcess process, String id) {
+            this.process = process;
+            this.id = id;
+            List<SimulatedNode> routers =
+                    workload.cluster().nodes().stream()
+                            .filter(node -> node.place().has(NodeRole.ROUTER))
+                            .toList();
+            knowsAll =
+                    routers.size() < ROUTERS_MIN
+                            || !routers.getFirst().name().equals(process.nodeName());
+            consumer = new TriggerConsumer(process, this, this, id, memoryBytes);
+        }
+
+        @Override
+        public void run(
+                String accountId,
+                ApiRequest request,
+                Consumer<ApiResponse> answered,
+                Consumer<ApiError> failed) {
+            if (request instanceof DeleteItemRequest delete) {
+                List<String> key = List.of(TriggerTable.ItemKey.of(delete.key()).sort().split("/"));
+                boolean isExpiry = delete.condition().expression().isPresent();
+                if (key.getFirst().equals("process") && isExpiry) {
+                    simulation.happened(RareEvent.CONSUMER_EXPIRED);
+                    boolean isCalm = simulation.nowNanos() - DOUBT_NANOS > calmSinceNanos;
+                    checker.expires(
+                            key.get(1),
+                            !isCalm || running().noneMatch(run -> run.id.equals(key.get(1))));
+                }
+            }
+            process.run(accountId, request, answered, failed);
+        }
+
+        @Override
+        public OptionalInt concurrency(String accountId, String functionName) {
+            boolean knows =
+                    knowsAll
+                            || calmSinceNanos != Long.MAX_VALUE
+                            || functionName.equals(NAMES.getFirst());
+            return knows ? OptionalInt.of(concurrency) : OptionalInt.empty();
+        }
+
+        /** A record is the number of its change, its sequence number, and padding. */
+        @Override
+        public Encoder encoder(Mapping mapping) {
+            return record -> {
+                StreamRecord.Images images = record.change().images();
+                ItemKey key = ItemForm.key(mapping.stream().tableName(), images.keys());
+                return checker.find(workload.tableOf(key).storeKey(key), images)
+                        .filter(Change::passesFilter)
+                        .map(change -> {
+                            BinaryWriter writer = new BinaryWriter();
+                            writer.writeVarint(change.number());
+                            writer.writeString(record.change().sequenceNumber());
+                            writer.writeRaw(new byte[change.number() * 37 % PADDING_BYTES_MAX]);
+                            return writer.toBytes();
+                        });
+            };
+        }
+
+        private List<Change> changesOf(List<Bytes> records) {
+            return records.stream()
+                    .map(record -> checker.change(new BinaryReader(record).readVarint32()))
+                    .toList();
+        }
+
+        @Override
+        public void invoke(Mapping mapping, List<Bytes> records, Consumer<Invocation> then) {
+            if (consumer.heldBytes() > memoryBytes) {
+                checker.violated(id + " holds " + consumer.heldBytes() + " bytes");
+            }
+            Call call = new Call(id, mapping, changesOf(records), simulation.nowNanos());
+            checker.began(call, concurrency);
+            simulation.after(
+                    (calmSinceNanos == Long.MAX_VALUE ? CALL : CALM_CALL).draw(random),
+                    () -> {
+                        Invocation outcome = answer(call, records);
+                        boolean lies = bug == PlantedBug.FAILURE_AS_SUCCESS;
+                        process.execute(
+                                () -> then.accept(lies ? new Invocation.Succeeded() : outcome));
+                    });
+        }
+
+        private Invocation answer(Call call, List<Bytes> records) {
+            if (!goesWrong()) {
+                checker.ended(call, records.size());
+                return new Invocation.Succeeded();
+            }
+            if (call.mapping().settings().reportsItemFailures() && random.nextBoolean()) {
+                int processed = random.nextInt(records.size());
+                checker.ended(call, processed);
+                return new Invocation.ItemsFailed(
+                        List.of(numberOf(records.getLast()), numberOf(records.get(processed))));
+            }
+            checker.ended(call, 0);
+            return random.nextInt(4) == 0
+                    ? new Invocation.NotStarted("refused")
+                    : new Invocation.Failed("thrown");
+        }
+
+        private static String numberOf(Bytes record) {
+            BinaryReader reader = new BinaryReader(record);
+            reader.readVarint();
+            return reader.readString();
+        }
+
+        @Override
+        public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
+            simulation.after(
+                    CALM_CALL.draw(random),
+                    () -> {
+                        Optional<String> failure = Optional.of("down").filter(_ -> goesWrong());
+                        if (failure.isEmpty()) {
+                            simulation.happened(RareEvent.BATCH_GIVEN_UP);
+                            checker.stored(mapping, changesOf(batch.records()));
+                        }
+                        process.execute(() -> then.accept(failure));
+                    });
+        }
+    }
+}
