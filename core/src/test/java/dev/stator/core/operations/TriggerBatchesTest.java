@@ -206,6 +206,8 @@ class TriggerBatchesTest extends TriggerFixture {
     @Test
     void stalledFunctionsLeaveMemoryForTheOthers() {
         memoryBytes = 1 << 20;
+        concurrency = 100;
+        settings.lanes = 10;
         recordBytes = 5_000;
         settings.batchSize = 10_000;
         callMillis = event -> event.mapping().uuid().equals(ID) ? 5L : 900_000L;
