@@ -30,18 +30,15 @@ public final class ShardReader {
     /**
      * @param toLsn the page has all records up to this position, or {@link Cursor#END}
      * @param trimmed how many records were lost instead; entries without a record count too
+     * @param withheldBytes the size of the next record if the read had no room for it, or zero
      */
-    public record Page(List<StreamRecord> records, long toLsn, long trimmed) {}
+    public record Page(List<StreamRecord> records, long toLsn, long trimmed, int withheldBytes) {}
 
     /**
      * @param waits whether the read waits a few seconds for a record if there is none
-     * @param bytesMax the page ends with the record that reaches this size
+     * @param bytesMax the page ends before a record that would exceed this size
      */
-    public record Read(long afterLsn, int limit, boolean waits, int bytesMax) {
-        public Read(long afterLsn, int limit, boolean waits) {
-            this(afterLsn, limit, waits, GetRecordsRequest.MAX_BYTES);
-        }
-    }
+    public record Read(long afterLsn, int limit, boolean waits, int bytesMax) {}
 
     /**
      * @param missing is run when the shard or the stream is not found
@@ -78,7 +75,7 @@ public final class ShardReader {
         LongConsumer ended =
                 endLsn -> {
                     long lost = endLsn < StreamBounds.UNTOLD ? Math.max(1, endLsn - afterLsn) : 1;
-                    then.accept(new Page(List.of(), Cursor.END, lost));
+                    then.accept(new Page(List.of(), Cursor.END, lost, 0));
                 };
         findOldest(
                 afterLsn,
@@ -86,7 +83,7 @@ public final class ShardReader {
                     if (lsn == Cursor.END) {
                         findLatest(ended, failed);
                     } else {
-                        then.accept(new Page(List.of(), lsn, lsn - afterLsn));
+                        then.accept(new Page(List.of(), lsn, lsn - afterLsn, 0));
                     }
                 },
                 failed);
@@ -95,7 +92,7 @@ public final class ShardReader {
     /** Finds the position before the oldest record that is left above a position. */
     void findOldest(long afterLsn, LongConsumer then, Consumer<ApiError> failed) {
         get(
-                new Read(afterLsn, 1, false),
+                new Read(afterLsn, 1, false, 0),
                 true,
                 page ->
                         then.accept(
@@ -142,7 +139,12 @@ public final class ShardReader {
                     Optional<String> next = page.nextShardIterator();
                     iterator = next.orElse(iterator);
                     long toLsn = next.map(StreamPositions::ofIterator).orElse(Cursor.END);
-                    then.accept(new Page(page.records(), Math.max(toLsn, read.afterLsn()), 0));
+                    then.accept(
+                            new Page(
+                                    page.records(),
+                                    Math.max(toLsn, read.afterLsn()),
+                                    0,
+                                    page.withheldBytes()));
                 },
                 failed);
     }

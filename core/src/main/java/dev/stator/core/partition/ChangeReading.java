@@ -17,6 +17,7 @@ public final class ChangeReading {
     private final long untilLsn;
     private final int maxItems;
     private final int maxBytes;
+    private final long strictBytes;
     private final List<ItemChange> changes = new ArrayList<>();
     private long readToLsn;
 
@@ -24,6 +25,7 @@ public final class ChangeReading {
     private long endLsn = Long.MAX_VALUE;
 
     private long bytes;
+    private int withheldBytes;
 
     public ChangeReading(ReadChanges request) {
         this(request, Integer.MAX_VALUE);
@@ -35,7 +37,9 @@ public final class ChangeReading {
     ChangeReading(ReadChanges request, int maxBytes) {
         this.untilLsn = request.untilLsn();
         this.maxItems = request.bounds().maxItems();
-        this.maxBytes = Math.min(request.bounds().maxBytes(), maxBytes);
+        int wantedBytes = request.bounds().maxBytes();
+        this.maxBytes = request.isStrict() ? maxBytes : Math.min(wantedBytes, maxBytes);
+        this.strictBytes = request.isStrict() ? wantedBytes : Long.MAX_VALUE;
         this.readToLsn = request.afterLsn();
     }
 
@@ -48,6 +52,11 @@ public final class ChangeReading {
         }
         if (entry.lsn() > untilLsn) {
             readToLsn = Math.max(readToLsn, untilLsn); // The stream tells of nothing in between.
+            return false;
+        }
+        if (bytes + entry.payload().length > strictBytes && StreamEntry.isTold(entry)) {
+            withheldBytes = entry.payload().length;
+            readToLsn = entry.lsn() - 1;
             return false;
         }
         Optional<ItemChange> change = StreamEntry.in(entry);
@@ -65,7 +74,7 @@ public final class ChangeReading {
     }
 
     private boolean full() {
-        return changes.size() >= maxItems || bytes >= maxBytes;
+        return changes.size() >= maxItems || bytes >= maxBytes || withheldBytes > 0;
     }
 
     /**
@@ -77,6 +86,6 @@ public final class ChangeReading {
     public ChangesRead page(long lsn, long missingToLsn) {
         long known = Math.min(endLsn, Math.min(lsn, untilLsn));
         long readTo = full() ? readToLsn : Math.max(readToLsn, known);
-        return new ChangesRead(changes, readTo, missingToLsn);
+        return new ChangesRead(changes, readTo, missingToLsn, withheldBytes);
     }
 }

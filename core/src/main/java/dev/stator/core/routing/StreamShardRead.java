@@ -98,9 +98,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
         this.core = core;
         this.client = client;
         this.group = new GroupId(partition.groupId());
-        this.request = request.from(request.afterLsn(), 0);
-        this.waitMillis =
-                core.featureLevel() < FeatureLevel.WAITING_READS ? 0 : request.waitMillis();
+        ReadChanges allowed =
+                core.featureLevel() < FeatureLevel.WAITING_READS ? request.plain() : request;
+        this.request = allowed.from(request.afterLsn(), 0);
+        this.waitMillis = allowed.waitMillis();
         this.gathered = this.request;
         this.exact = exact;
         this.receiver = receiver;
@@ -173,7 +174,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 }
             }
         }
-        return best == null || best.changes().isEmpty() || lacks(best) ? suspect : null;
+        return best == null || best.isEmpty() || lacks(best) ? suspect : null;
     }
 
     /** Returns whether the shard may still grow. Only a leader can then say what belongs to it. */
@@ -204,7 +205,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
      */
     private boolean isAtEnd(ChangesRead page) {
         return heard.containsAll(members)
-                && page.changes().isEmpty()
+                && page.isEmpty()
                 && page.readToLsn() <= request.afterLsn()
                 && !isOpen();
     }
@@ -286,7 +287,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
     /** Returns whether the reader wants to wait, and the wait would end before its deadline. */
     private boolean mayPark(ChangesRead page) {
         return waitMillis > 0
-                && page.changes().isEmpty()
+                && page.isEmpty()
                 && page.readToLsn() < request.untilLsn()
                 && client.waits(core.nowNanos() + core.parkedAttempts().timeoutNanos());
     }
@@ -332,7 +333,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
      * reader's position.
      */
     private boolean tells(ChangesRead page) {
-        return !page.changes().isEmpty() || page.readToLsn() > request.afterLsn();
+        return !page.isEmpty() || page.readToLsn() > request.afterLsn();
     }
 
     /**
@@ -345,8 +346,8 @@ final class StreamShardRead implements Question, ReplicaCaller {
         if (goesOn != (tells(than) && !lacks(than))) {
             return goesOn;
         }
-        if (page.changes().isEmpty() != than.changes().isEmpty()) {
-            return than.changes().isEmpty();
+        if (page.isEmpty() != than.isEmpty()) {
+            return than.isEmpty();
         }
         return page.missingToLsn() != than.missingToLsn()
                 ? page.missingToLsn() < than.missingToLsn()

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * The memory for records that are being read, wait, or are being delivered. A quarter is divided
- * equally among the mappings. Of the rest, a mapping takes no more than it leaves free (Choudhury
- * and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
+ * The memory for records that are being read, wait, or are being delivered. A quarter is set aside:
+ * part of it for the reads that wait for a record, and the remainder in equal shares for the
+ * mappings. Of the rest, a mapping takes no more than it leaves free (Choudhury and Hahne, "Dynamic
+ * Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
  *
  * <p>Mappings with slow functions together leave a third of that rest to the others. They also give
  * way to mappings that have no room for a single record.
@@ -15,6 +16,9 @@ import java.util.SequencedSet;
 final class DeliveryMemory {
     /** Keeps the equal shares small while more mappings may come. */
     private static final int SHARES_MIN = 8;
+
+    /** A record up to this size comes with the answer to a read that has waited for it. */
+    private static final int WAIT_BYTES = 4 << 10;
 
     /** The shares that hold nothing and were refused a record, in the order of their refusals. */
     private final SequencedSet<Share> waiting = new LinkedHashSet<>();
@@ -25,9 +29,11 @@ final class DeliveryMemory {
     private long equalBytes;
     private long heldBytes;
     private long slowBytes;
+    private long freeWaitBytes;
 
     DeliveryMemory(long totalBytes) {
-        this.totalBytes = totalBytes;
+        this.freeWaitBytes = totalBytes / 16;
+        this.totalBytes = totalBytes - freeWaitBytes;
         this.commonBytes = totalBytes - totalBytes / 4;
         this.slowBytesMax = commonBytes - commonBytes / 3;
         divideAmong(0);
@@ -89,6 +95,17 @@ final class DeliveryMemory {
             boolean fits = heldBytes == 0 || heldBytes + bytes <= commonBytes;
             boolean mayTake = isEmpty() && (!isSlow || slowBytes < slowBytesMax);
             return take(bytes) || (mayTake && fits && grant(bytes));
+        }
+
+        /** Returns the bytes that a waiting read may bring; zero while too many others wait. */
+        int reserveWait() {
+            int bytes = freeWaitBytes < WAIT_BYTES ? 0 : WAIT_BYTES;
+            freeWaitBytes -= bytes;
+            return bytes;
+        }
+
+        void releaseWait(int bytes) {
+            freeWaitBytes += bytes;
         }
 
         void release(long bytes) {

@@ -5,7 +5,8 @@ package dev.stator.core.triggers;
  * created; they move with it to the next process.
  *
  * @param oldestAgeMillis the age of the oldest undelivered record, or the time for which the stream
- *     has been unreadable; zero if nothing waits. It also rises while the mapping is disabled
+ *     has been unreadable or the mapping unclaimed; zero if nothing waits. It also rises while the
+ *     mapping is disabled
  * @param errors the invocations that failed, in whole or in part, or did not start
  * @param givenUp counts records
  * @param trimmed counts records; it is an estimate from sequence numbers

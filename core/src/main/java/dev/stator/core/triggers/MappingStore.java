@@ -24,16 +24,19 @@ import java.util.function.Consumer;
  * <pre>
  * partition key   sort key       holds
  * mappings        ACCOUNT/UUID   a mapping; see MappingItems
- * accounts        ACCOUNT        the count of its mappings, and the UUID for each pair of stream
- *                                and function
+ * accounts        ACCOUNT        the counts of its mappings and of their filters' characters, and
+ *                                the UUID for each pair of stream and function
  * changes         changes        a count that rises before and after each change of a mapping
  * </pre>
  *
- * A transaction writes a mapping together with its account's item, so the bound and the uniqueness
+ * A transaction writes a mapping together with its account's item, so the bounds and the uniqueness
  * of pairs hold under races.
  */
 public final class MappingStore {
     public static final int MAPPINGS_PER_ACCOUNT_MAX = 500;
+
+    /** Every router keeps the text of all filter patterns. */
+    public static final int FILTER_CHARS_PER_ACCOUNT_MAX = 250_000;
 
     private static final String MAPPINGS = "mappings";
     private static final ItemKey CHANGES = new ItemKey("changes", "changes");
@@ -51,6 +54,8 @@ public final class MappingStore {
         record Duplicate(String uuid) implements Outcome {}
 
         record TooMany() implements Outcome {}
+
+        record FiltersTooLong() implements Outcome {}
     }
 
     public MappingStore(TriggerTable table) {
@@ -111,29 +116,14 @@ public final class MappingStore {
                         "SET #format = :format, #version = :version, #mapping = :mapping",
                         before.isEmpty() ? "attribute_not_exists(#version)" : "#version = :before",
                         values(before, after)));
-        String pair = pair(mapping);
-        String isFree = "attribute_not_exists(#" + pair + ")";
-        String claim = "SET #" + pair + " = :uuid";
-        AttributeValue uuid = value(mapping.uuid());
-        if (before.isEmpty()) {
-            writes.add(
-                    new Write(
-                            accountKey(mapping),
-                            claim + " ADD #count :one",
-                            isFree + " AND (attribute_not_exists(#count) OR #count < :max)",
-                            Map.of(
-                                    ":uuid", uuid,
-                                    ":one", value(1),
-                                    ":max", value(MAPPINGS_PER_ACCOUNT_MAX))));
-        } else if (!pair(before.get().mapping()).equals(pair)) {
-            String update = claim + " REMOVE #" + pair(before.get().mapping());
-            writes.add(new Write(accountKey(mapping), update, isFree, Map.of(":uuid", uuid)));
-        }
+        long moreChars =
+                filterChars(mapping) - before.map(it -> filterChars(it.mapping())).orElse(0L);
+        accountWrite(before.map(StoredMapping::mapping), mapping, moreChars).ifPresent(writes::add);
         Runnable saved = () -> then.accept(new Outcome.Saved());
         Consumer<ApiError> refused =
                 error -> {
                     if (error instanceof ApiError.TransactionCanceled canceled) {
-                        then.accept(refusal(canceled.reasons(), pair));
+                        then.accept(refusal(canceled.reasons(), mapping, moreChars));
                     } else {
                         failed.accept(error);
                     }
@@ -143,6 +133,35 @@ public final class MappingStore {
         } else {
             change(writes, saved, refused);
         }
+    }
+
+    private static Optional<Write> accountWrite(
+            Optional<Mapping> before, Mapping after, long moreChars) {
+        String pair = pair(after);
+        String update = "ADD #chars :chars";
+        String condition = "(attribute_not_exists(#chars) OR #chars <= :room)";
+        Map<String, AttributeValue> values = new TreeMap<>();
+        values.put(":chars", value(moreChars));
+        values.put(":room", value(FILTER_CHARS_PER_ACCOUNT_MAX - moreChars));
+        if (before.isEmpty()) {
+            update += ", #count :one";
+            condition += " AND (attribute_not_exists(#count) OR #count < :max)";
+            values.put(":one", value(1));
+            values.put(":max", value(MAPPINGS_PER_ACCOUNT_MAX));
+        } else if (!pair(before.get()).equals(pair)) {
+            update += " REMOVE #" + pair(before.get());
+        } else {
+            return Optional.of(new Write(accountKey(after), update, condition, values))
+                    .filter(_ -> moreChars != 0);
+        }
+        update += " SET #" + pair + " = :uuid";
+        condition += " AND attribute_not_exists(#" + pair + ")";
+        values.put(":uuid", value(after.uuid()));
+        return Optional.of(new Write(accountKey(after), update, condition, values));
+    }
+
+    private static long filterChars(Mapping mapping) {
+        return mapping.settings().filterPatterns().stream().mapToLong(String::length).sum();
     }
 
     private static Map<String, AttributeValue> values(
@@ -155,15 +174,22 @@ public final class MappingStore {
         return values;
     }
 
-    private static Outcome refusal(List<CancellationReason> reasons, String pair) {
+    private static Outcome refusal(
+            List<CancellationReason> reasons, Mapping mapping, long moreChars) {
         Optional<Item> account = reasons.getLast().item();
         if (reasons.size() == 1
                 || reasons.getFirst().code() != CancellationReason.Code.NONE
                 || account.isEmpty()) {
             return new Outcome.Contended();
         }
-        return account.get().get(pair) instanceof AttributeValue.S(String uuid)
-                ? new Outcome.Duplicate(uuid)
+        Item item = account.get();
+        if (item.get(pair(mapping)) instanceof AttributeValue.S(String uuid)
+                && !uuid.equals(mapping.uuid())) {
+            return new Outcome.Duplicate(uuid);
+        }
+        long chars = item.get("chars") == null ? 0 : TriggerTable.number(item, "chars");
+        return chars + moreChars > FILTER_CHARS_PER_ACCOUNT_MAX
+                ? new Outcome.FiltersTooLong()
                 : new Outcome.TooMany();
     }
 
@@ -179,9 +205,13 @@ public final class MappingStore {
                         Write.delete(key(mapping), "#mapping.#transition = :deleting", deleting),
                         new Write(
                                 accountKey(mapping),
-                                "REMOVE #" + pair(mapping) + " ADD #count :less",
+                                "REMOVE #" + pair(mapping) + " ADD #count :less, #chars :chars",
                                 "",
-                                Map.of(":less", value(-1)))),
+                                Map.of(
+                                        ":less",
+                                        value(-1),
+                                        ":chars",
+                                        value(-filterChars(mapping))))),
                 done,
                 error -> {
                     if (error instanceof ApiError.TransactionCanceled(var _, var reasons)

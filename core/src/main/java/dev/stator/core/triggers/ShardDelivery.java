@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Reads a shard for its lanes. At the end of the shard a read waits for one record, and takes no
- * memory meanwhile. Only where records are known to be does it reserve memory and read a page.
+ * Reads a shard for its lanes. At the end of the shard a read waits for one small record, or for
+ * the size of a larger one. Only where records are known to be does it reserve memory and read a
+ * page. No read brings more than was reserved for it.
  */
 final class ShardDelivery {
     /** Lets records gather after a short page, so that a busy shard is read in larger ones. */
@@ -150,7 +151,9 @@ final class ShardDelivery {
             delivery.needsNoMemory(this);
             if (!isWaiting) {
                 isWaiting = true;
-                send(new Read(afterLsn, 1, true), 0);
+                DeliveryMemory.Share memory = delivery.memory();
+                int bytes = memory.reserveWait();
+                send(new Read(afterLsn, 1, true, bytes), () -> memory.releaseWait(bytes));
             }
         }
     }
@@ -165,18 +168,21 @@ final class ShardDelivery {
         } else {
             isReading = true;
             long bytes = limit * recordBytes;
-            int bytesMax = Math.clamp(bytes, 2 * LARGE_PAGE_BYTES, GetRecordsRequest.MAX_BYTES);
-            send(new Read(afterLsn, limit, false, bytesMax), bytes);
+            int bytesMax =
+                    (int) Math.max(recordBytes, Math.min(bytes, GetRecordsRequest.MAX_BYTES));
+            send(
+                    new Read(afterLsn, limit, false, bytesMax),
+                    () -> delivery.memory().release(bytes));
         }
     }
 
-    private void send(Read read, long reservedBytes) {
+    private void send(Read read, Runnable release) {
         long sentNanos = delivery.port().nowNanos();
         Consumer<LongSupplier> answered =
                 takeAnswer -> {
                     isWaiting &= !read.waits();
                     isReading &= read.waits();
-                    delivery.memory().release(reservedBytes);
+                    release.run();
                     if (!isClosed) {
                         pause(takeAnswer.getAsLong());
                         advance();
@@ -199,12 +205,16 @@ final class ShardDelivery {
         boolean isFull = records.size() == read.limit() || bytes >= LARGE_PAGE_BYTES;
         if (page.toLsn() >= headLsn) {
             headLsn = page.toLsn();
-            hasMore = isFull;
+            hasMore = isFull || page.withheldBytes() > 0;
         }
         if (!records.isEmpty()) {
             recordBytes = bytes / records.size() + RECORD_FRAME_BYTES;
         }
+        recordBytes = Math.max(recordBytes, page.withheldBytes() + RECORD_FRAME_BYTES);
         distribute(read.afterLsn(), page);
+        if (page.withheldBytes() > 0) {
+            return 0;
+        }
         if (page.toLsn() == read.afterLsn() && (read.waits() || hasRecordsAfter(page.toLsn()))) {
             return POLL_NANOS - (delivery.port().nowNanos() - sentNanos);
         }

@@ -158,7 +158,9 @@ public final class FeatureLevel {
     /** The writes of a batch that share a partition share a call. */
     public static final int WRITE_BATCHES = 10;
 
-    /** A read of a stream can wait at the leader for the next record. */
+    /**
+     * A read of a stream can wait at the leader for the next record, and bound its bytes strictly.
+     */
     public static final int WAITING_READS = 10;
 
     /** Followers hold their copies of entries back from the archive, and upload digests. */

@@ -86,7 +86,7 @@ final class MessageLevels {
                     PartitionRequest.ReadVersion _ ->
                     FIRST;
             case PartitionRequest.ReadChanges read ->
-                    read.waits() ? FeatureLevel.WAITING_READS : STREAMS;
+                    read.isPlain() ? STREAMS : FeatureLevel.WAITING_READS;
             case PartitionRequest.Expire _ -> STREAMS;
             case PartitionRequest.FindKeptChanges _ -> NODES_JOIN;
         };
@@ -114,12 +114,14 @@ final class MessageLevels {
             case PartitionResponse.Written written ->
                     written.indexUnits().isEmpty() ? FIRST : DEADLINES;
             case PartitionResponse.BatchAnswered _ -> FeatureLevel.WRITE_BATCHES;
-            case PartitionResponse.ChangesRead _ -> STREAMS;
+            case PartitionResponse.ChangesRead page ->
+                    page.withheldBytes() == 0 ? STREAMS : FeatureLevel.WAITING_READS;
             case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ ->
                     NODES_JOIN;
             case PartitionResponse.Moved _ -> SPLITS;
             case PartitionResponse.Overloaded _ -> DEADLINES;
-            case PartitionResponse.OverCap _ -> FeatureLevel.THROTTLING;
+            case PartitionResponse.OverCap over ->
+                    Math.max(FeatureLevel.THROTTLING, levelOf(over.answer()));
         };
     }
 }

@@ -55,6 +55,7 @@ final class PartitionCodec {
     private static final int WRITTEN_WITH_INDEXES = 31;
     private static final int OVER_CAP = 32;
     private static final int BATCH_ANSWERED = 33;
+    private static final int CHANGES_WITHHELD = 34;
 
     private PartitionCodec() {}
 
@@ -188,7 +189,8 @@ final class PartitionCodec {
                             reader.readVarint(),
                             readBounds(reader),
                             reader.readBoolean(),
-                            kind == READ_CHANGES ? 0 : reader.readVarint32());
+                            kind == READ_CHANGES ? 0 : reader.readVarint32(),
+                            kind != READ_CHANGES && reader.readBoolean());
             case FIND_KEPT_CHANGES -> new PartitionRequest.FindKeptChanges();
             case GET ->
                     new PartitionRequest.Get(
@@ -224,14 +226,33 @@ final class PartitionCodec {
     }
 
     private static void write(BinaryWriter writer, PartitionRequest.ReadChanges read) {
-        writer.writeByte(read.waits() ? WAITING_READ_CHANGES : READ_CHANGES);
+        writer.writeByte(read.isPlain() ? READ_CHANGES : WAITING_READ_CHANGES);
         writer.writeVarint(read.afterLsn());
         writer.writeVarint(read.untilLsn());
         write(writer, read.bounds());
         writer.writeBoolean(read.ofAnyNode());
-        if (read.waits()) {
+        if (!read.isPlain()) {
             writer.writeVarint(read.waitMillis());
+            writer.writeBoolean(read.isStrict());
         }
+    }
+
+    private static void write(BinaryWriter writer, PartitionResponse.ChangesRead page) {
+        writer.writeByte(page.withheldBytes() == 0 ? CHANGES_READ : CHANGES_WITHHELD);
+        Fields.writeList(writer, page.changes(), StreamFields::write);
+        writer.writeVarint(page.readToLsn());
+        writer.writeVarint(page.missingToLsn());
+        if (page.withheldBytes() > 0) {
+            writer.writeVarint(page.withheldBytes());
+        }
+    }
+
+    private static PartitionResponse readChanges(BinaryReader reader, int kind) {
+        return new PartitionResponse.ChangesRead(
+                Fields.readList(reader, 1, StreamFields::readChange),
+                reader.readVarint(),
+                reader.readVarint(),
+                kind == CHANGES_READ ? 0 : reader.readVarint32());
     }
 
     private static void write(BinaryWriter writer, PageBounds bounds) {
@@ -357,12 +378,7 @@ final class PartitionCodec {
                 writer.writeVarint(notAboveMicros);
             }
             case PartitionResponse.GotVersion got -> write(writer, got);
-            case PartitionResponse.ChangesRead(var changes, long readTo, long missingTo) -> {
-                writer.writeByte(CHANGES_READ);
-                Fields.writeList(writer, changes, StreamFields::write);
-                writer.writeVarint(readTo);
-                writer.writeVarint(missingTo);
-            }
+            case PartitionResponse.ChangesRead page -> write(writer, page);
             case PartitionResponse.KeptChanges(long untilMillis) -> {
                 writer.writeByte(KEPT_CHANGES);
                 writer.writeVarint(untilMillis);
@@ -491,11 +507,7 @@ final class PartitionCodec {
                             reader.readBoolean(),
                             reader.readZigzag32(),
                             reader.readZigzag());
-            case CHANGES_READ ->
-                    new PartitionResponse.ChangesRead(
-                            Fields.readList(reader, 1, StreamFields::readChange),
-                            reader.readVarint(),
-                            reader.readVarint());
+            case CHANGES_READ, CHANGES_WITHHELD -> readChanges(reader, kind);
             case KEPT_CHANGES -> new PartitionResponse.KeptChanges(reader.readVarint());
             case MOVED ->
                     new PartitionResponse.Moved(Fields.readGroup(reader), Fields.readRange(reader));

@@ -192,9 +192,16 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      * @param bounds of the page; the change that reaches the bytes is the last one
      * @param ofAnyNode whether a node answers with what it has, and not only a leader
      * @param waitMillis how long a leader that has no change to tell of may wait for one
+     * @param isStrict whether the page ends before a change that would exceed its bytes, even if it
+     *     is then empty
      */
     record ReadChanges(
-            long afterLsn, long untilLsn, PageBounds bounds, boolean ofAnyNode, int waitMillis)
+            long afterLsn,
+            long untilLsn,
+            PageBounds bounds,
+            boolean ofAnyNode,
+            int waitMillis,
+            boolean isStrict)
             implements PartitionRequest<ToReadChanges> {
         /** A longer wait counts as this one. */
         public static final int WAIT_MILLIS_MAX = 3_000;
@@ -211,16 +218,25 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
         }
 
         public ReadChanges(long afterLsn, long untilLsn, PageBounds bounds, boolean ofAnyNode) {
-            this(afterLsn, untilLsn, bounds, ofAnyNode, 0);
+            this(afterLsn, untilLsn, bounds, ofAnyNode, 0, false);
         }
 
         public boolean waits() {
             return waitMillis > 0;
         }
 
+        /** Returns whether it uses nothing that only triggers need. */
+        public boolean isPlain() {
+            return !waits() && !isStrict;
+        }
+
+        public ReadChanges plain() {
+            return new ReadChanges(afterLsn, untilLsn, bounds, ofAnyNode);
+        }
+
         /** Returns the same read from another position, and with another wait. */
         public ReadChanges from(long lsn, int millis) {
-            return new ReadChanges(lsn, untilLsn, bounds, ofAnyNode, millis);
+            return new ReadChanges(lsn, untilLsn, bounds, ofAnyNode, millis, isStrict);
         }
 
         @Override
@@ -234,7 +250,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
 
         /** Asks a node for what it has, up to an LSN. */
         public ReadChanges ofNode(long toLsn) {
-            return new ReadChanges(afterLsn, toLsn, bounds, true);
+            return new ReadChanges(afterLsn, toLsn, bounds, true, 0, isStrict);
         }
     }
 

@@ -202,11 +202,23 @@ public sealed interface PartitionResponse {
      * @param readToLsn all changes up to this one, as far as they were asked for, are in the page
      * @param missingToLsn the node lacks changes up to this one, if it is above what was asked for;
      *     another node may have them
+     * @param withheldBytes the size of the next change if a strict read had no room for it, or zero
      */
-    record ChangesRead(List<ItemChange> changes, long readToLsn, long missingToLsn)
+    record ChangesRead(
+            List<ItemChange> changes, long readToLsn, long missingToLsn, int withheldBytes)
             implements ToReadChanges {
         public ChangesRead {
             changes = List.copyOf(changes);
+            withheldBytes = Math.max(0, withheldBytes);
+        }
+
+        public ChangesRead(List<ItemChange> changes, long readToLsn, long missingToLsn) {
+            this(changes, readToLsn, missingToLsn, 0);
+        }
+
+        /** Returns whether the node has found no change, not even one that it withholds. */
+        public boolean isEmpty() {
+            return changes.isEmpty() && withheldBytes == 0;
         }
 
         /** Returns the sizes of all images together. */

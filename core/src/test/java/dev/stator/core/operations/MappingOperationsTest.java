@@ -320,6 +320,34 @@ class MappingOperationsTest {
     }
 
     @Test
+    void theFiltersOfAnAccountHaveABound() {
+        String pattern = "{" + " ".repeat(MappingStore.FILTER_CHARS_PER_ACCOUNT_MAX / 50 - 2) + "}";
+        SettingsChange filter = change("", "", pattern, "");
+        List<String> uuids =
+                IntStream.range(0, 50)
+                        .mapToObj(number ->
+                                run(creation(stream, change("f" + number, "", pattern, ""))))
+                        .map(stored -> stored.mapping().uuid())
+                        .toList();
+        String plain = create("plain");
+        applied(plain);
+
+        for (MappingRequest more :
+                List.of(
+                        creation(stream, change("more", "", "{}", "")),
+                        new MappingRequest.Update(plain, filter),
+                        new MappingRequest.Update(plain, change("other", "", "{}", "")))) {
+            assertThat(cluster.refuse(more).message()).contains("250000 characters");
+        }
+
+        remove(uuids.getFirst());
+        run(new MappingRequest.Update(plain, filter));
+        applied(plain);
+        run(new MappingRequest.Update(plain, change("", "", "{}", "")));
+        run(creation(stream, change("more", "", "{}", "")));
+    }
+
+    @Test
     void concurrentChangesAreBothKept() {
         String uuid = create("f");
         String arn = LAMBDA + "event-source-mapping:" + uuid;
@@ -359,9 +387,9 @@ class MappingOperationsTest {
 
     @Test
     void aListGoesOnAfterItsMarkerAndPastPagesWithoutAMatch() {
-        String pattern = "p".repeat(300_000);
+        AttributeValue large = TriggerTable.value("p".repeat(300_000));
         for (int i = 0; i < 5; i++) {
-            run(creation(stream, change("f" + i, "", pattern, "")));
+            write(create("f" + i), "SET #checkpoint = :v", large);
         }
         String second = streamOf("second");
         StoredMapping last = run(creation(second, change("f0", "", "", "")));

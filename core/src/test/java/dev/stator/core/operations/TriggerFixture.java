@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
+import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
@@ -68,6 +69,9 @@ abstract class TriggerFixture {
 
     /** The requests of all consumers. */
     final List<ApiRequest> requests = new ArrayList<>();
+
+    /** The bytes of records that each of their reads has brought. */
+    final List<Long> pageBytes = new ArrayList<>();
 
     private final Agenda agenda = new Agenda();
     private final TriggerTable table =
@@ -221,6 +225,11 @@ abstract class TriggerFixture {
     private void runNow(
             ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
         switch (cluster.end(request)) {
+            case FakeCluster.Ending.Answer(GetRecordsResponse page) -> {
+                pageBytes.add(
+                        page.records().stream().mapToLong(it -> it.change().sizeBytes()).sum());
+                answered.accept(page);
+            }
             case FakeCluster.Ending.Answer(ApiResponse response) -> answered.accept(response);
             case FakeCluster.Ending.Failure(ApiError error) -> failed.accept(error);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.core.operations.streams.DescribeStreamRequest;
+import dev.stator.core.operations.streams.GetRecordsRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.core.triggers.MappingProgress;
@@ -23,6 +24,20 @@ class TriggerIsolationTest extends TriggerFixture {
 
     private long count(Class<? extends ApiRequest> type) {
         return requests.stream().filter(type::isInstance).count();
+    }
+
+    private void putLarge(int number, int bytes) {
+        Item item = TestItems.item("a", "k", "number", "" + number, "b", "x".repeat(bytes));
+        cluster.end(Requests.put(TABLE, item));
+    }
+
+    /** Lets less time pass than a read takes. Small records may come without a reservation. */
+    private void stepWithinReservations(Host host) {
+        pageBytes.clear();
+        long heldBytes = host.consumer.heldBytes();
+        pass(0.0005);
+        assertThat(pageBytes.stream().mapToLong(it -> it).filter(it -> it > 4_096).sum())
+                .isLessThanOrEqualTo(heldBytes);
     }
 
     /** Starts more stalled mappings than the memory has room for with one record each. */
@@ -53,12 +68,13 @@ class TriggerIsolationTest extends TriggerFixture {
     void mappingsThatWaitForAStalledFunctionGiveWay() {
         createTable(1);
         stall(1, 900_000);
-        pass(3);
+        putLarge(21, 180_000);
+        pass(10);
 
         create(ID);
         pass(5);
 
-        assertThat(progress(ID).delivered()).isEqualTo(20);
+        assertThat(progress(ID).delivered()).isEqualTo(21);
     }
 
     @Test
@@ -99,23 +115,86 @@ class TriggerIsolationTest extends TriggerFixture {
     }
 
     @Test
-    void aPageOfUnexpectedlyLargeRecordsEndsNearItsReservation() {
+    void aPageOfUnexpectedlyLargeRecordsEndsWithinItsReservation() {
         createTable(1);
         put(1);
         for (int number = 2; number <= 10; number++) {
-            Item item = TestItems.item("a", "k", "number", "" + number, "b", "x".repeat(150_000));
-            cluster.end(Requests.put(TABLE, item));
+            putLarge(number, 150_000);
         }
         create(ID);
-        start();
+        Host host = start();
         while (encodings < 2) {
-            pass(0.0005);
+            stepWithinReservations(host);
         }
-        assertThat(encodings).isEqualTo(2);
 
         pass(1);
 
         assertThat(received()).isEqualTo(range(1, 10));
+    }
+
+    @Test
+    void noReadBringsALargeRecordWithoutAReservation() {
+        memoryBytes = 1 << 20;
+        createTable(1);
+        putLarge(1, 300_000);
+        for (int i = 0; i < 30; i++) {
+            settings.function = FUNCTION + i;
+            create(ID + i);
+        }
+        Host host = start();
+
+        for (int step = 0; step < 8_000; step++) {
+            if (step == 4_000) {
+                putLarge(2, 350_000);
+            }
+            stepWithinReservations(host);
+        }
+        pass(30);
+
+        assertThat(received()).hasSize(60);
+    }
+
+    @Test
+    void waitingReadsBringSmallRecordsAsFarAsTheirMemoryGoes() {
+        memoryBytes = 1 << 20;
+        createTable(1);
+        for (int i = 0; i < 30; i++) {
+            settings.function = FUNCTION + i;
+            create(ID + i);
+        }
+        start();
+        pass(3);
+        fails = request -> request instanceof GetRecordsRequest read && read.waitMillis() == 0;
+        put(1);
+        pass(0.3);
+        assertThat(received()).hasSize(16);
+
+        fails = _ -> false;
+        pass(3);
+
+        assertThat(received()).hasSize(30);
+    }
+
+    @Test
+    void aMappingFallsBehindWhileItCannotBeClaimed() {
+        createTable(1);
+        create(ID);
+        fails =
+                request ->
+                        request instanceof UpdateItemRequest write
+                                && TriggerTable.ItemKey.of(write.key())
+                                        .partition()
+                                        .equals("mappings");
+        Host host = start();
+        pass(310);
+        assertThat(host.consumer.status())
+                .singleElement()
+                .matches(status -> status.oldestAgeMillis() > 300_000);
+
+        fails = _ -> false;
+        pass(2);
+
+        assertThat(host.consumer.status().getFirst().oldestAgeMillis()).isZero();
     }
 
     @Test

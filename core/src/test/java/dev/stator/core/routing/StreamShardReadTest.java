@@ -98,7 +98,8 @@ class StreamShardReadTest {
 
     private Client read(long untilLsn, boolean exact) {
         ReadChanges request =
-                new ReadChanges(SEEN, untilLsn, new PageBounds(100, 1_000), false, waitMillis);
+                new ReadChanges(
+                        SEEN, untilLsn, new PageBounds(100, 1_000), false, waitMillis, true);
         Consumer<OperationContext> operation =
                 context ->
                         context.readStreamShard(
@@ -162,6 +163,28 @@ class StreamShardReadTest {
     }
 
     @Test
+    void aWithheldRecordIsNeitherWaitedForNorTakenForTheEnd() {
+        ChangesRead withheld = new ChangesRead(List.of(), SEEN, 0, 5_000);
+        List.of(NODE_A, NODE_C).forEach(node -> logs.put(node, NOTHING));
+        logs.put(NODE_B, withheld);
+        waitMillis = 3_000;
+        ledByB();
+        read(StreamBounds.OPEN, true);
+        dropped();
+        read(END, true);
+
+        assertThat(pages).containsExactly(withheld, withheld);
+        assertThat(cluster.sent)
+                .allSatisfy(sent -> {
+                    if (sent.message() instanceof PartitionCall call
+                            && call.request() instanceof ReadChanges read) {
+                        assertThat(read.isStrict()).isTrue();
+                        assertThat(read.waits()).isFalse();
+                    }
+                });
+    }
+
+    @Test
     void aWaitEndsWithTheShard() {
         answer(readAndWait().getFirst(), new StreamShardEnded());
         assertThat(hasEnded).isTrue();
@@ -187,6 +210,10 @@ class StreamShardReadTest {
     void noWaitIsSentBelowItsFeatureLevel() {
         cluster.featureLevel = FeatureLevel.WAITING_READS - 1;
         assertThat(readAndWait()).isEmpty();
+        assertThat(cluster.sent)
+                .noneMatch(sent ->
+                        sent.message() instanceof PartitionCall call
+                                && !((ReadChanges) call.request()).isPlain());
         assertThat(pages).containsExactly(page(0));
     }
 

@@ -54,7 +54,7 @@ class FeatureLevelTest {
         if (Stream.of("blind=", "WriteBatch(", "BatchAnswered(").anyMatch(text::contains)) {
             return FeatureLevel.BLIND_WRITES;
         }
-        if (text.contains("waitMillis=")) {
+        if (Stream.of("waitMillis=", "isStrict=", "withheldBytes=").anyMatch(text::contains)) {
             return FeatureLevel.WAITING_READS;
         }
         if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {

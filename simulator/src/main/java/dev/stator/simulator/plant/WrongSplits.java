@@ -138,7 +138,9 @@ final class WrongSplits {
                                 read.afterLsn() + ENTRIES,
                                 read.untilLsn(),
                                 read.bounds(),
-                                read.ofAnyNode());
+                                read.ofAnyNode(),
+                                0,
+                                read.isStrict());
                 return Optional.of(
                         new Envelope(
                                 envelope.from(),

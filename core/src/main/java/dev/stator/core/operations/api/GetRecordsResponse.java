@@ -7,10 +7,17 @@ import java.util.Optional;
  * Records of a shard, in their order.
  *
  * @param nextShardIterator absent where a closed shard was read to its end
+ * @param withheldBytes the size of a next record that exceeded the request's bytes, or zero; no
+ *     client sees it
  */
-public record GetRecordsResponse(List<StreamRecord> records, Optional<String> nextShardIterator)
+public record GetRecordsResponse(
+        List<StreamRecord> records, Optional<String> nextShardIterator, int withheldBytes)
         implements ApiResponse {
     public GetRecordsResponse {
         records = List.copyOf(records);
+    }
+
+    public GetRecordsResponse(List<StreamRecord> records, Optional<String> nextShardIterator) {
+        this(records, nextShardIterator, 0);
     }
 }

@@ -62,6 +62,10 @@ final class MappingOperations {
             new ApiError.LimitExceeded(
                     "An account can have at most %d event source mappings."
                             .formatted(MappingStore.MAPPINGS_PER_ACCOUNT_MAX));
+    private static final ApiError FILTERS_TOO_LONG =
+            new ApiError.LimitExceeded(
+                    "The filter patterns of an account's event source mappings can have at most %d characters in total."
+                            .formatted(MappingStore.FILTER_CHARS_PER_ACCOUNT_MAX));
 
     private final OperationContext context;
     private final TriggerTable table;
@@ -244,6 +248,7 @@ final class MappingOperations {
             }
             case Outcome.Contended _ -> pause(wanted, again, CONTENDED);
             case Outcome.TooMany _ -> context.fail(TOO_MANY);
+            case Outcome.FiltersTooLong _ -> context.fail(FILTERS_TOO_LONG);
             case Outcome.Duplicate(String uuid) ->
                     context.fail(
                             new ApiError.DuplicateItem(

@@ -111,7 +111,7 @@ public final class GetRecordsOperation {
                         part.shards().endAfter(iterator.place().afterLsn()));
         if (hasEnded && until == StreamBounds.OPEN) {
             // Whoever is told that a shard has ended must find the one that goes on from it.
-            answer(List.of(), iterator.place().afterLsn());
+            answer(List.of(), iterator.place().afterLsn(), 0);
             return;
         }
         if (until != part.shards().untilLsn()) {
@@ -131,9 +131,10 @@ public final class GetRecordsOperation {
                 new ReadChanges(
                         place.afterLsn(),
                         source.untilLsn(),
-                        new PageBounds(entriesMax(), request.bytesMax()),
+                        new PageBounds(entriesMax(), bytesMax()),
                         false,
-                        request.waitMillis()),
+                        request.waitMillis(),
+                        request.isStrict()),
                 iterator.isPatient(),
                 outcome -> {
                     switch (outcome) {
@@ -145,6 +146,11 @@ public final class GetRecordsOperation {
                         case Outcome.Failed(ApiError error, boolean _) -> context.fail(error);
                     }
                 });
+    }
+
+    /** A read without bytes would find nothing, unless it is strict all the way to the node. */
+    private int bytesMax() {
+        return request.isStrict() ? Math.max(1, request.bytesMax()) : GetRecordsRequest.MAX_BYTES;
     }
 
     /** Records that are too old count for nobody's limit. */
@@ -183,15 +189,15 @@ public final class GetRecordsOperation {
         if (readTo >= source.untilLsn()) {
             context.answer(new GetRecordsResponse(records, Optional.empty()));
         } else {
-            answer(records, readTo);
+            answer(records, readTo, page.withheldBytes());
         }
     }
 
     /** The shard may have more. */
-    private void answer(List<StreamRecord> records, long readToLsn) {
+    private void answer(List<StreamRecord> records, long readToLsn, int withheldBytes) {
         StreamShardIterator next =
                 iterator.next(readToLsn, !records.isEmpty(), context.arrivedAtMillis());
-        context.answer(new GetRecordsResponse(records, Optional.of(next.encode())));
+        context.answer(new GetRecordsResponse(records, Optional.of(next.encode()), withheldBytes));
     }
 
     private boolean isTooOld(ItemChange change) {

@@ -10,7 +10,7 @@ import dev.stator.core.operations.context.OperationContext;
  * @param limit records at most
  * @param waitMillis how long the read may wait for a record where there is none; no client sets it.
  *     An empty page can come sooner, so a reader must pause after one that came at once
- * @param bytesMax the page ends with the record that reaches this size; no client sets it
+ * @param bytesMax the page ends before a record that would exceed this size; no client sets it
  */
 public record GetRecordsRequest(String shardIterator, int limit, int waitMillis, int bytesMax)
         implements ApiRequest {
@@ -20,8 +20,14 @@ public record GetRecordsRequest(String shardIterator, int limit, int waitMillis,
     /** 1 MB. */
     public static final int MAX_BYTES = 1 << 20;
 
+    private static final int NO_BYTES_MAX = Integer.MAX_VALUE;
+
     public GetRecordsRequest(String shardIterator, int limit) {
-        this(shardIterator, limit, 0, MAX_BYTES);
+        this(shardIterator, limit, 0, NO_BYTES_MAX);
+    }
+
+    boolean isStrict() {
+        return bytesMax != NO_BYTES_MAX;
     }
 
     @Override
