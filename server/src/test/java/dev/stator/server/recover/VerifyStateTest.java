@@ -71,7 +71,7 @@ class VerifyStateTest {
         Path other = Files.writeString(folder.resolve("other"), "precious");
         assertThatThrownBy(() -> open(named(other), "1")).hasMessageContaining("is no state");
         assertThatThrownBy(() -> open(named(checked.resolve("state")), "1"))
-                .hasMessageContaining("give --state elsewhere");
+                .hasMessageContaining("choose another place for --state");
 
         try (VerifyState atHome =
                 open(
