@@ -144,9 +144,11 @@ public final class ApiJson {
     }
 
     /** Writes a stream record as it stands in an event of Lambda. */
-    public void writeEventRecord(StreamRecord record, String streamArn, OutputStream target) {
+    public void writeEventRecord(
+            StreamRecord record, String streamArn, boolean hasShortNumbers, OutputStream target) {
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), target)) {
-            GetRecordsCodec.write(record, Optional.of(streamArn), out);
+            GetRecordsCodec.write(
+                    record, Optional.of(streamArn), hasShortNumbers ? new ShortNumbers(out) : out);
         }
     }
 

@@ -100,7 +100,7 @@ final class ItemWriter {
             }
             case AttributeValue.N(DecimalNumber number) -> {
                 out.writeName(N);
-                out.writeString(number.toString());
+                writeNumber(number, out);
             }
             case AttributeValue.B(Bytes bytes) -> {
                 out.writeName(B);
@@ -124,6 +124,11 @@ final class ItemWriter {
             case AttributeValue.BinarySet set -> writeSet(set, out);
         }
         out.writeEndObject();
+    }
+
+    private static void writeNumber(DecimalNumber number, JsonGenerator out) {
+        out.writeString(
+                out instanceof ShortNumbers ? ShortNumbers.textOf(number) : number.toString());
     }
 
     /** Long ones as bytes, which are made and searched for what needs escapes much faster. */
@@ -172,7 +177,7 @@ final class ItemWriter {
         out.writeName(NS);
         out.writeStartArray();
         for (DecimalNumber member : ordered(set.members(), Comparator.naturalOrder())) {
-            out.writeString(member.toString());
+            writeNumber(member, out);
         }
         out.writeEndArray();
     }

@@ -135,6 +135,9 @@ public final class ClientConnection implements AutoCloseable {
     /** The same without a copy of either body. The request's is given in parts. */
     public <T> T post(Map<String, String> headers, List<byte[]> body, Reader<T> reader)
             throws IOException {
+        if (link != null && link.hasStrayBytes()) {
+            close();
+        }
         stage = link == null ? Stage.CONNECTING : Stage.REUSING;
         Link used = link == null ? new Link() : link;
         link = used;
@@ -243,6 +246,15 @@ public final class ClientConnection implements AutoCloseable {
             return isForwarded
                     ? new InetSocketAddress(way.getHostString(), way.getPort())
                     : InetSocketAddress.createUnresolved(peer.host(), peer.port());
+        }
+
+        /** Bytes that came after an answer would be taken for the next one. */
+        boolean hasStrayBytes() {
+            try {
+                return plain.getInputStream().available() + socket.getInputStream().available() > 0;
+            } catch (IOException _) {
+                return true;
+            }
         }
 
         void send(Map<String, String> headers, List<byte[]> body) throws IOException {

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,11 +38,17 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
     private static final int PEEK_BYTES = 128;
     private static final String BYTE_ORDER_MARK = "\357\273\277";
 
+    private static final String ERROR_TYPE = "\"errorType";
+    private static final String ERROR_MESSAGE = "\"errorMessage";
+    private static final String TIMEOUT = "Task timed out after ";
+
     /** The Runtime Interface Emulator sends this with status 200 and no header. */
-    private static final Pattern TIMED_OUT = Pattern.compile("[^{\\[]*Task timed out after [0-9]");
+    private static final Pattern TIMED_OUT = Pattern.compile("[^{\\[]*" + TIMEOUT + "[0-9]");
 
     private static final Invocation FUNCTION_ERROR =
             new Invocation.Failed("the function returned an error");
+    private static final Invocation FUNCTION_TIMEOUT =
+            new Invocation.Failed("the function timed out");
     private static final JsonFactory JSON =
             JsonFactory.builder()
                     .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
@@ -60,6 +67,7 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
     private final Set<String> identifiers = new LinkedHashSet<>();
     private boolean hasErrorType;
     private boolean hasErrorMessage;
+    private boolean isUnreadable;
 
     /** Whether the body is empty, or has the form of a partial batch response. */
     private boolean isValid = true;
@@ -94,18 +102,25 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
         byte[] start = body.readNBytes(PEEK_BYTES);
         String text = new String(start, ISO_8859_1);
         if (TIMED_OUT.matcher(text).lookingAt()) {
-            return new Invocation.Failed("the function timed out");
+            return FUNCTION_TIMEOUT;
         }
         PushbackInputStream all = new PushbackInputStream(body, PEEK_BYTES);
         int from = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
         all.unread(start, from, start.length - from);
-        scan(all);
-        return outcome();
+        WatchedBody watched = new WatchedBody(all, List.of(ERROR_TYPE, ERROR_MESSAGE, TIMEOUT));
+        scan(watched);
+        watched.transferTo(OutputStream.nullOutputStream());
+        return outcome(watched);
     }
 
-    private Invocation outcome() {
-        if (hasErrorType && hasErrorMessage) {
+    private Invocation outcome(WatchedBody body) {
+        // An error need not be valid JSON, for example with a line break in its message.
+        if ((hasErrorType && hasErrorMessage)
+                || (isUnreadable && (body.hasShown(ERROR_TYPE) || body.hasShown(ERROR_MESSAGE)))) {
             return FUNCTION_ERROR;
+        }
+        if (hasErrorMessage && body.hasShown(TIMEOUT)) {
+            return FUNCTION_TIMEOUT;
         }
         if (reportsItemFailures && !isValid) {
             return new Invocation.Failed(
@@ -134,6 +149,7 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
             throw broken.getCause();
         } catch (JacksonException _) {
             isValid = false;
+            isUnreadable = true;
         }
     }
 
@@ -141,8 +157,8 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
         for (String name = in.nextName(); name != null; name = in.nextName()) {
             boolean isGiven = in.nextToken() != JsonToken.VALUE_NULL;
             hasErrorType |= isGiven && name.equals("errorType");
-            hasErrorMessage |= isGiven && name.equals("errorMessage");
-            if (isGiven && reportsItemFailures && name.equals("batchItemFailures")) {
+            hasErrorMessage |= name.equals("errorMessage");
+            if (isGiven && reportsItemFailures && name.equalsIgnoreCase("batchItemFailures")) {
                 if (!scanFailures(in)) {
                     isValid = false;
                     return;

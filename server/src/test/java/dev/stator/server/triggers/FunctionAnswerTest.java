@@ -45,6 +45,11 @@ class FunctionAnswerTest {
                     {'note':'Task timed out after 3.00 seconds'} | Succeeded | Succeeded
                     {'errorMessage':'é','trace':[{}],'errorType':'b'} | Failed | Failed
                     {'errorType':'b','errorMessage':'cut off | Failed | Failed
+                    {'errorType':'b','errorMes | Failed | Failed
+                    {'errorType':'b','errorMessage':null} | Failed | Failed
+                    {'a':NaN,'errorMessage':'a','errorType':'b'} | Failed | Failed
+                    {'errorMessage':'x Task timed out after 3.00 seconds'} | Failed | Failed
+                    {'BatchItemFailures':[{'ItemIdentifier':'1'}]} | Succeeded | Failed
                     Task timed out after 3.00 seconds | Failed | Failed
                     \uFEFF{'errorType':'b','errorMessage':'a'} | Failed | Failed
                     ok | Succeeded | Failed

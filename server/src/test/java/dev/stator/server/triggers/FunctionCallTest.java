@@ -16,6 +16,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,21 @@ class FunctionCallTest {
             assertThat(call()).isEqualTo(new Invocation.Succeeded());
             answering.join();
             assertThat(events).hasValue(i);
+        }
+    }
+
+    @Test
+    void aSecondAnswerIsNotTakenForTheNextCall() throws Exception {
+        CompletableFuture<Invocation> first = CompletableFuture.supplyAsync(this::call);
+        try (Socket socket = peer.accept()) {
+            socket.setTcpNoDelay(true);
+            while (socket.getInputStream().read() != ']') {}
+            socket.getOutputStream().write(OK.getBytes(UTF_8));
+            assertThat(first.get()).isEqualTo(new Invocation.Succeeded());
+            socket.getOutputStream().write(OK.getBytes(UTF_8)); // On loopback it arrives at once.
+            answer("HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n");
+
+            assertThat(call()).isInstanceOf(Invocation.Failed.class);
         }
     }
 

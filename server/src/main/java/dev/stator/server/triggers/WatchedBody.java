@@ -1,0 +1,54 @@
+package dev.stator.server.triggers;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/**
+ * A body in which ASCII texts are looked for while it is read. Zero bytes are passed over, so the
+ * texts are also found in UTF-16.
+ */
+final class WatchedBody extends InputStream {
+    private final InputStream body;
+    private final List<String> texts;
+
+    /** How many characters of each text the last bytes match; all of them once it is found. */
+    private final int[] matched;
+
+    /**
+     * @param texts none may repeat its first character
+     */
+    WatchedBody(InputStream body, List<String> texts) {
+        this.body = body;
+        this.texts = texts;
+        this.matched = new int[texts.size()];
+    }
+
+    boolean hasShown(String text) {
+        return matched[texts.indexOf(text)] == text.length();
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        int count = body.read(target, offset, length);
+        for (int which = 0; which < matched.length; which++) {
+            String text = texts.get(which);
+            int at = matched[which];
+            for (int i = offset; i < offset + count && at < text.length(); i++) {
+                if (target[i] == text.charAt(at)) {
+                    at++;
+                } else if (target[i] != 0) {
+                    at = target[i] == text.charAt(0) ? 1 : 0;
+                }
+            }
+            matched[which] = at;
+        }
+        return count;
+    }
+}
