@@ -55,19 +55,23 @@ public final class ShardReader {
     }
 
     public void read(Read read, Consumer<Page> then, Consumer<ApiError> failed) {
+        Consumer<ApiError> refused =
+                error -> {
+                    if (error instanceof ApiError.ResourceNotFound) {
+                        missing.run();
+                    }
+                    failed.accept(error);
+                };
         get(
                 read,
                 false,
                 then,
                 error -> {
                     if (error instanceof ApiError.TrimmedDataAccess) {
-                        skipTrimmed(read.afterLsn(), then, failed);
-                        return;
+                        skipTrimmed(read.afterLsn(), then, refused);
+                    } else {
+                        refused.accept(error);
                     }
-                    if (error instanceof ApiError.ResourceNotFound) {
-                        missing.run();
-                    }
-                    failed.accept(error);
                 });
     }
 

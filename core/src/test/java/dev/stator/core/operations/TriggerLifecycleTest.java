@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.operations.items.GetItemRequest;
 import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.Mapping.StartingPosition;
 import dev.stator.core.triggers.StoredMapping;
 import dev.stator.core.triggers.StoredMapping.State;
@@ -258,5 +259,23 @@ class TriggerLifecycleTest extends TriggerFixture {
 
         assertThat(received()).isEqualTo(range(7, 8));
         assertThat(stored().progress().trimmed()).isBetween(6L, 8L);
+    }
+
+    @Test
+    void aFailingMappingContinuesWhenItsShardIsTrimmedAndLeavesTheStream() {
+        function = _ -> new FunctionPort.Invocation.Failed("failed");
+        begin(1);
+        put(3);
+        pass(10);
+        rollOver();
+        pass(10);
+        cluster.streams.trim();
+        cluster.streams.forgetEndedShards(TABLE);
+        function = _ -> SUCCESS;
+        put(2);
+        pass(20);
+
+        assertThat(received()).endsWith(4, 5);
+        assertThat(stored().progress().trimmed()).isGreaterThanOrEqualTo(3);
     }
 }
