@@ -37,7 +37,7 @@ class ScrubTest extends ScrubbedCluster {
                                         StoreRange.after(rows.get(4).key()), rows.get(4).value())));
         try (Stator stator = start()) {
             assertThat(scrubNow(stator, 1))
-                    .contains("wrong: b differed from two other copies; healed");
+                    .contains("wrong: b differed from two other copies; repaired");
             assertThat(evidence("zone-b"))
                     .hasSize(3)
                     .filteredOn(line -> line.contains("\"Item\":"))
