@@ -93,7 +93,7 @@ test("a table's plots count the requests to all nodes, and link to its partition
   }
   const large = { TableName: 'small', Item: { id: { S: 'large' }, text: { S: 'x'.repeat(390_000) } } };
   await until(async () => /ThroughputExceeded/.test(await through('b', 'PutItem', large).then(() => '', String)));
-  await visit(page, 'tables/counted');
+  await visit(page, 'tables/counted/indexes'); // The tab Items would scan, and so consume read units.
   await page.getByRole('link', { name: 'Monitor' }).click();
   await has(tile('Consumed units'), /0 read, 3\d write/);
   await has(tile('Requests').locator('strong'), /^3\d$/);
