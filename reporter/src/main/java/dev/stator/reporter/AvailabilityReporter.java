@@ -38,7 +38,15 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
     private static final int SERVER_ERROR = 500;
     private static final List<String> READS =
-            List.of("Get", "BatchGet", "TransactGet", "Query", "Scan", "Describe", "List");
+            List.of(
+                    "Get",
+                    "BatchGet",
+                    "TransactGet",
+                    "Query",
+                    "Scan",
+                    "Search",
+                    "Describe",
+                    "List");
     private static final String SELECT = "SELECT";
     private static final ExecutionAttribute<Execution> EXECUTION =
             new ExecutionAttribute<>(AvailabilityReporter.class.getName());

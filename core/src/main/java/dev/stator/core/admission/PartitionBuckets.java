@@ -3,6 +3,7 @@ package dev.stator.core.admission;
 import dev.stator.core.metering.Charge;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.VectorSearch;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.ProvisionedThroughput;
 
@@ -48,11 +49,18 @@ public final class PartitionBuckets {
             bucket.resize(cap, cap, nowNanos);
         }
         boolean isEnforced = throttling.mode() == ThrottlingMode.PROVISIONED;
-        if (bucket.admits(nowNanos) || (isEnforced && isOfTransaction(request))) {
+        if (bucket.admits(nowNanos)
+                || (isEnforced && (isOfTransaction(request) || continuesSearch(request)))) {
             bucket.debit(least.units(), nowNanos);
             return Verdict.ADMIT;
         }
         return isEnforced ? Verdict.THROTTLE : Verdict.REPORT;
+    }
+
+    /** A search that costs more than the bucket holds would otherwise never end. */
+    public static boolean continuesSearch(PartitionRequest<?> request) {
+        return request instanceof PartitionRequest.Range range
+                && range.search().filter(VectorSearch::isContinued).isPresent();
     }
 
     public static boolean isOfTransaction(PartitionRequest<?> request) {

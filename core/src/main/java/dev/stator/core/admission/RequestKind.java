@@ -30,7 +30,7 @@ public record RequestKind(@Nullable Operation operation, int sizeClass, int tabl
             return OTHER;
         }
         return switch (operation) {
-            case QUERY, SCAN, BATCH_WRITE_ITEM, EXECUTE_STATEMENT ->
+            case QUERY, SCAN, SEARCH_VECTORS, BATCH_WRITE_ITEM, EXECUTE_STATEMENT ->
                     new RequestKind(
                             operation, size, Math.floorMod(table.getAsInt(), TABLE_CLASSES));
             default -> new RequestKind(operation, size, 0);

@@ -384,7 +384,7 @@ final class IndexFeed {
         for (int i = 0; i < record.changes().changes().size(); i++) {
             Change change = record.changes().changes().get(i);
             Optional<Item> before = record.changes().before().get(i);
-            Optional<PlacementKey> oldKey = before.flatMap(entries::of).map(IndexEntry::key);
+            Optional<PlacementKey> oldKey = before.flatMap(entries::placementOf);
             Optional<IndexEntry> entry =
                     change instanceof Change.Put(var _, StoredItem item)
                             ? entries.of(item.item())

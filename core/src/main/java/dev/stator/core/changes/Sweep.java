@@ -3,6 +3,7 @@ package dev.stator.core.changes;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.wire.IndexMessage.EntriesListed;
 import dev.stator.model.Item;
+import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexEntries;
@@ -59,7 +60,8 @@ final class Sweep {
 
     private void compare(PlacementKey entry, ItemPage item) {
         if (item.found().stream()
-                .flatMap(found -> entries.placementOf(found.item().item()).stream())
+                .flatMap(found -> entries.of(found.item().item()).stream())
+                .map(IndexEntry::key)
                 .noneMatch(entry::equals)) {
             deletes.add(new Change.Delete(entry, 0));
         }

@@ -174,6 +174,13 @@ public final class StoredItem {
         return new Item(new EncodedItem(from.array(), itemAt, from.to() - CHECKSUM_BYTES));
     }
 
+    /** Decodes at most so many of the first attributes of a parsed item. */
+    public Item firstAttributes(int count) {
+        StoreValue from = value();
+        return ItemCodec.readFirst(
+                new BinaryReader(from.array(), itemAt, from.to() - CHECKSUM_BYTES), count);
+    }
+
     private Item decode() {
         StoreValue from = value();
         int at = itemAt == 0 ? parse(from).itemAt : itemAt;

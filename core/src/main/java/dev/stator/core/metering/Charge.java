@@ -59,8 +59,7 @@ public record Charge(Access access, double units, List<IndexUnits> indexes) {
             case PartitionRequest.Range range
                     when response instanceof PartitionResponse.Page page ->
                     ofBlocks(
-                            CapacityUnits.readBlocks(page.evaluatedBytes())
-                                    + page.fetched().units(),
+                            CapacityUnits.readBlocks(page.chargedBytes()) + page.fetched().units(),
                             ReadKind.of(range.consistent()));
             case PartitionRequest.Prepare _ -> ofWrite(response, WriteKind.TRANSACTIONAL);
             // A transaction reads each item twice, which makes the units of a transactional read.

@@ -20,7 +20,7 @@ public final class IndexCosts {
 
     private final List<Index> indexes;
 
-    private record Index(String name, TableId global, IndexEntries entries) {}
+    private record Index(String name, TableId global, IndexEntries entries, boolean isOfVectors) {}
 
     private IndexCosts(List<Index> indexes) {
         this.indexes = indexes;
@@ -38,7 +38,12 @@ public final class IndexCosts {
         for (SecondaryIndex index : more) {
             TableId global =
                     index instanceof SecondaryIndex.Global it ? it.placement().id() : TableId.NONE;
-            all.add(new Index(index.name(), global, new IndexEntries(tableKey, index)));
+            all.add(
+                    new Index(
+                            index.name(),
+                            global,
+                            new IndexEntries(tableKey, index),
+                            index.vector().isPresent()));
         }
         return new IndexCosts(all);
     }
@@ -56,11 +61,18 @@ public final class IndexCosts {
     public List<IndexUnits> of(@Nullable Item before, @Nullable Item after) {
         List<IndexUnits> changed = new ArrayList<>(indexes.size());
         for (Index index : indexes) {
-            OptionalDouble units =
-                    CapacityUnits.indexWrite(entry(index, before), entry(index, after));
+            IndexEntry old = entry(index, before);
+            IndexEntry written = entry(index, after);
+            OptionalDouble units = CapacityUnits.indexWrite(old, written);
             if (units.isPresent()) {
                 changed.add(
-                        new IndexUnits(index.name(), index.global(), (int) units.getAsDouble()));
+                        new IndexUnits(
+                                index.name(),
+                                index.global(),
+                                (int) units.getAsDouble(),
+                                index.isOfVectors()
+                                        ? CapacityUnits.vectorWriteBytes(old, written)
+                                        : 0));
             }
         }
         return changed;

@@ -41,8 +41,8 @@ public record PageCharge(
                 kind,
                 isByPartition,
                 isFreeIfEmpty,
-                evaluatedBytes + page.evaluatedBytes(),
-                blocks + CapacityUnits.readBlocks(page.evaluatedBytes()),
+                evaluatedBytes + page.chargedBytes(),
+                blocks + CapacityUnits.readBlocks(page.chargedBytes()),
                 fetchedBlocks + page.fetched().units());
     }
 

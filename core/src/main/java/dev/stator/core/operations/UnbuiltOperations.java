@@ -9,7 +9,6 @@ import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
-import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -65,11 +64,6 @@ final class UnbuiltOperations {
                 context.bind(IamResource.Wildcard.ALL);
                 fail(unsupported());
             }
-            case SEARCH_VECTORS ->
-                    ofTable(table ->
-                            fail(
-                                    new ApiError.Validation(
-                                            Messages.noSuchIndex(request.indexName().orElse("")))));
             default -> throw new IllegalArgumentException("built: " + request.operation());
         }
     }
@@ -101,10 +95,7 @@ final class UnbuiltOperations {
     /** Goes on where there is the table that the request names. */
     private void ofTable(Consumer<TableDescriptor> then) {
         TableReference table = TableReference.parse(request.tableName().orElse(""));
-        context.bind(
-                request.operation() == Operation.SEARCH_VECTORS
-                        ? table.orIndex(request.indexName())
-                        : table);
+        context.bind(table);
         table.checkControl(context);
         ControlPlane.find(context, table.name(), then, context::fail);
     }

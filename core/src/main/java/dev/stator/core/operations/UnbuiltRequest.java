@@ -11,10 +11,7 @@ import java.util.Optional;
  * @param resource what it is about, if that is no table: the name of a global table and the like
  */
 public record UnbuiltRequest(
-        Operation operation,
-        Optional<String> tableName,
-        Optional<String> indexName,
-        Optional<String> resource)
+        Operation operation, Optional<String> tableName, Optional<String> resource)
         implements ApiRequest {
     /** The operations that have such requests. */
     private static final List<Operation> OPERATIONS =
@@ -31,7 +28,6 @@ public record UnbuiltRequest(
                     Operation.DISABLE_KINESIS_STREAMING_DESTINATION,
                     Operation.DESCRIBE_KINESIS_STREAMING_DESTINATION,
                     Operation.UPDATE_KINESIS_STREAMING_DESTINATION,
-                    Operation.SEARCH_VECTORS,
                     Operation.START_BULK_PUT_ITEMS,
                     Operation.DESCRIBE_BULK_OPERATION,
                     Operation.LIST_BULK_OPERATIONS,

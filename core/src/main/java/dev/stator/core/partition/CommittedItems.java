@@ -107,6 +107,11 @@ final class CommittedItems implements ItemCache.Owner {
         return committedLsn;
     }
 
+    /** Returns the LSN with which the store has all that is committed or repaired so far. */
+    long trustedLsn() {
+        return Math.max(committedLsn, healedAtLsn);
+    }
+
     boolean allApplied() {
         return appliedLsn == committedLsn;
     }

@@ -65,7 +65,7 @@ sealed interface Evaluated {
      *
      * @param before the item as it is before; null where there is none
      */
-    static Evaluated evaluate(Write write, @Nullable StoredItem before, LocalIndexes indexes) {
+    static Evaluated evaluate(Write write, @Nullable StoredItem before, TableRules rules) {
         if (write.condition().isPresent() && !write.condition().get().matches(itemOf(before))) {
             return new Unchanged(
                     new ConditionFailed(image(before, write.itemOnFailure()), sizeOf(before)));
@@ -73,12 +73,12 @@ sealed interface Evaluated {
         return switch (write.change()) {
             case Change.Put(Item item) ->
                     ValueRules.fitNesting(item)
-                            ? changed(write, before, item, indexes, Messages.ITEM_TOO_LARGE)
+                            ? changed(write, before, item, rules, Messages.ITEM_TOO_LARGE)
                             : new Unchanged(refused(Messages.NESTED_TOO_DEEP_TO_STORE, before));
-            case Change.Update update -> update(write, before, update, indexes);
+            case Change.Update update -> update(write, before, update, rules);
             case Change.Load(Item item) ->
                     before == null
-                            ? changed(write, null, item, indexes, Messages.ITEM_TOO_LARGE)
+                            ? changed(write, null, item, rules, Messages.ITEM_TOO_LARGE)
                             : new Unchanged(
                                     new ConditionFailed(Optional.empty(), before.sizeBytes()));
             case Change.Replicated _, Change.Purge _ ->
@@ -94,7 +94,7 @@ sealed interface Evaluated {
      * Evaluates what a transaction prepares. Where it only checks the item, or would change
      * nothing, the answer is that of a write which changed nothing.
      */
-    static Evaluated evaluate(Prepare prepare, @Nullable StoredItem before, LocalIndexes indexes) {
+    static Evaluated evaluate(Prepare prepare, @Nullable StoredItem before, TableRules rules) {
         if (prepare.change().isPresent()) {
             Write write =
                     new Write(
@@ -104,7 +104,7 @@ sealed interface Evaluated {
                             prepare.images(),
                             prepare.images(),
                             prepare.itemOnFailure());
-            return evaluate(write, before, indexes);
+            return evaluate(write, before, rules);
         }
         boolean holds =
                 prepare.condition().isEmpty() || prepare.condition().get().matches(itemOf(before));
@@ -116,29 +116,29 @@ sealed interface Evaluated {
     }
 
     private static Evaluated update(
-            Write write, @Nullable StoredItem before, Change.Update update, LocalIndexes indexes) {
+            Write write, @Nullable StoredItem before, Change.Update update, TableRules rules) {
         Item after;
         try {
             after = update.update().apply(itemOf(before), update.key());
             if (after != null) {
-                UpdateGates.check(update, itemOf(before), after);
+                UpdateGates.check(update, itemOf(before), after, rules);
             }
         } catch (ApiException e) {
             return new Unchanged(new Refused(e.error(), sizeOf(before)));
         }
         return after == null
                 ? NOTHING_THERE
-                : changed(write, before, after, indexes, Messages.UPDATED_ITEM_TOO_LARGE);
+                : changed(write, before, after, rules, Messages.UPDATED_ITEM_TOO_LARGE);
     }
 
     private static Evaluated changed(
             Write write,
             @Nullable StoredItem before,
             Item after,
-            LocalIndexes indexes,
+            TableRules rules,
             String tooLarge) {
         int size = ItemSize.of(after);
-        if (indexes.isTooLarge(after, size)) {
+        if (rules.local().isTooLarge(after, size)) {
             return new Unchanged(refused(tooLarge, before));
         }
         Optional<Item> image = write.after() ? Optional.of(after) : Optional.empty();

@@ -350,6 +350,7 @@ public final class Partition {
             items.distrust();
         }
         items.committed(entry.lsn(), effects.items());
+        reads.committed(entry.lsn(), effects.items());
         urgency = null;
         if (serving.leading()) {
             if (effects.newExpirySeconds() != 0) {
@@ -404,9 +405,10 @@ public final class Partition {
                 List.of(new RangeDelete(range)));
     }
 
-    /** Notes that a replaced range had wrong rows, which the item cache may still hold. */
+    /** Notes that a replaced range had wrong rows, which the caches may still hold. */
     public void distrustCache() {
         items.distrust();
+        reads.dropVectors();
         bound.healed();
     }
 

@@ -1,5 +1,7 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.store.ChainedReads;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
@@ -66,6 +68,11 @@ public interface PartitionHost {
      *     host knows of it then
      */
     void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged);
+
+    /** Makes the reads on one other thread, within an account's share of the readers. */
+    void read(ChainedReads reads, long account, Runnable then, Runnable damaged);
+
+    VectorCache vectorCache();
 
     /**
      * Reads values in the order of their keys, each as it is at the call or later. The collector is

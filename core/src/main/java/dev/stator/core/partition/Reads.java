@@ -5,6 +5,8 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Caller;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.vector.SearchPage;
 import dev.stator.core.wire.PartitionRequest.Get;
 import dev.stator.core.wire.PartitionRequest.Range;
 import dev.stator.core.wire.PartitionRequest.ReadVersion;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,9 @@ final class Reads {
 
     private boolean closed;
 
+    /** Null until the replica is searched. */
+    private @Nullable CachedVectors vectors;
+
     private record WaitingScan(long lsn, Caller caller, Runnable scan) {}
 
     Reads(
@@ -69,6 +75,19 @@ final class Reads {
     /** What is read of other keys from now on is not to be answered: the store may lose them. */
     void narrow(KeyRange left) {
         kept = left;
+        dropVectors();
+    }
+
+    void committed(long lsn, List<StoreWrite> writes) {
+        if (vectors != null) {
+            vectors.committed(lsn, writes);
+        }
+    }
+
+    void dropVectors() {
+        if (vectors != null) {
+            vectors.dropAll();
+        }
     }
 
     /** Why what was read is not to be answered; null where it is. */
@@ -160,6 +179,7 @@ final class Reads {
     /** From now on the store may hold anything: what is read of it is not to be answered. */
     void close() {
         closed = true;
+        dropVectors();
         for (WaitingScan scan : waitingScans) {
             scans--;
             host.answer(scan.caller(), Refusals.CLOSED);
@@ -226,7 +246,35 @@ final class Reads {
             host.answer(caller, EMPTY_PAGE);
             return;
         }
-        whenApplied(caller, () -> scan(caller, range, part));
+        whenApplied(
+                caller,
+                range.search().isPresent()
+                        ? () -> search(caller, range, part)
+                        : () -> scan(caller, range, part));
+    }
+
+    private void search(Caller caller, Range range, KeyRange part) {
+        if (vectors == null) {
+            vectors =
+                    new CachedVectors(
+                            host.vectorCache(), items, StoreKey.itemsOf(tableId, KeyRange.ALL));
+        }
+        CachedVectors cached = vectors;
+        SearchPage page = cached.begin(range, StoreKey.itemsOf(tableId, part));
+        Consumer<PartitionResponse> end =
+                answer -> {
+                    scans--;
+                    cached.end(page, answer instanceof Page);
+                    host.answer(caller, answer);
+                };
+        host.read(
+                page,
+                caller.account(),
+                () ->
+                        end.accept(
+                                Objects.requireNonNullElseGet(
+                                        outdated(holds(part)), () -> page(page))),
+                () -> end.accept(Refusals.DAMAGED));
     }
 
     private void whenApplied(Caller caller, Runnable scan) {
@@ -347,6 +395,19 @@ final class Reads {
     private PartitionResponse page(VersionedPage page, KeyRange asked) {
         PageCollector.Corrupt corrupt = page.corrupt();
         return corrupt == null ? page.of(asked) : undecodable(corrupt);
+    }
+
+    private PartitionResponse page(SearchPage page) {
+        SearchPage.Failure failure = page.failure();
+        if (failure == null) {
+            return page.page();
+        }
+        if (failure.cause() instanceof MalformedEncodingException e) {
+            return undecodable(
+                    new PageCollector.Corrupt(failure.key(), String.valueOf(e.getMessage())));
+        }
+        host.evaluationFailed(failure.cause());
+        return Refusals.EVALUATION_FAILED;
     }
 
     private PartitionResponse undecodable(PageCollector.Corrupt corrupt) {

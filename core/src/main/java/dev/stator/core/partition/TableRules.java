@@ -52,6 +52,7 @@ final class TableRules {
     private SequencedSet<String> keyNames;
 
     private Tracking tracking = Tracking.NONE;
+    private List<SecondaryIndex.Global> vectorIndexes = List.of();
 
     /** Where the last shard of the stream begins; zero where there is no stream. */
     private long streamShardLsn;
@@ -70,6 +71,10 @@ final class TableRules {
         return local;
     }
 
+    List<SecondaryIndex.Global> vectorIndexes() {
+        return vectorIndexes;
+    }
+
     /** A new leader has read its rows. */
     void load(@Nullable TableCatalog found) {
         use(found);
@@ -81,6 +86,12 @@ final class TableRules {
         keyNames = new LinkedHashSet<>(local.keyNames());
         costs = local.costs();
         tracking = Tracking.of(known);
+        vectorIndexes =
+                known == null
+                        ? List.of()
+                        : known.kept().stream()
+                                .filter(index -> index.vector().isPresent())
+                                .toList();
         streamShardLsn =
                 Optional.ofNullable(known)
                         .flatMap(TableCatalog::stream)

@@ -8,11 +8,13 @@ import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.SecondaryIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an updated item must have, and an item that is put was checked for before: keys of secondary
- * indexes that can be keys, wherever in the item the update took them from.
+ * What an updated item must have, and an item that is put was checked for before: vectors that fit
+ * their indexes, and keys of secondary indexes that can be keys, wherever in the item the update
+ * took them from.
  */
 final class UpdateGates {
     private UpdateGates() {}
@@ -22,7 +24,12 @@ final class UpdateGates {
      *
      * @throws ApiException (validation) if the item must not be stored
      */
-    static void check(Change.Update change, @Nullable Item before, Item after) {
+    static void check(Change.Update change, @Nullable Item before, Item after, TableRules rules) {
+        for (SecondaryIndex.Global index : rules.vectorIndexes()) {
+            index.vector()
+                    .orElseThrow()
+                    .check(index.name(), before == null ? Item.EMPTY : before, after);
+        }
         for (IndexKey key : change.indexKeys()) {
             String name = key.attribute().name();
             AttributeValue value = after.get(name);

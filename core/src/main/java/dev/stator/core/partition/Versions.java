@@ -106,14 +106,12 @@ record Versions(
     Evaluated evaluate(KeyQueue queue, Write write) {
         return write.change() instanceof Change.Replicated replicated
                 ? evaluate(queue, replicated)
-                : withTombstone(
-                        write.change(), Evaluated.evaluate(write, queue.image(), rules.local()));
+                : withTombstone(write.change(), Evaluated.evaluate(write, queue.image(), rules));
     }
 
     Evaluated evaluate(KeyQueue queue, Prepare prepare) {
         return withTombstone(
-                prepare.change().orElse(null),
-                Evaluated.evaluate(prepare, queue.image(), rules.local()));
+                prepare.change().orElse(null), Evaluated.evaluate(prepare, queue.image(), rules));
     }
 
     /** Another region may have the item that a delete does not find here. */

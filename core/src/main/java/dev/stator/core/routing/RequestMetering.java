@@ -10,6 +10,7 @@ import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.SearchVectorsResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 
@@ -32,6 +33,8 @@ final class RequestMetering {
             counts.countReturned(query.count(), 0);
         } else if (response instanceof ScanResponse scan) {
             counts.countReturned(scan.count(), 0);
+        } else if (response instanceof SearchVectorsResponse search) {
+            counts.countReturned(search.results().size(), 0);
         } else if (response instanceof ExecuteStatementResponse statement) {
             counts.countReturned(statement.items().size(), 0);
         } else if (response instanceof GetRecordsResponse page) {

@@ -680,8 +680,7 @@ final class RequestRun extends GatedContext {
                     switch (response) {
                         case PartitionResponse.Page page ->
                                 page.items().isEmpty()
-                                                || arrival.requester()
-                                                        .reserve(page.evaluatedBytes())
+                                                || arrival.requester().reserve(page.heldBytes())
                                         ? new RangeOutcome.Served(
                                                 page, request.continueAt(route.range()))
                                         : new RangeOutcome.Failed(Overload.MEMORY.error());

@@ -184,6 +184,9 @@ public final class FeatureLevel {
     /** Resource-based policies that are put from now on are evaluated, and may deny. */
     public static final int POLICIES = 10;
 
+    /** Tables have vector indexes, and partitions search them. */
+    public static final int VECTOR_INDEXES = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

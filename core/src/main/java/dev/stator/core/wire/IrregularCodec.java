@@ -14,7 +14,9 @@ import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.VectorSchema;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.Invariants;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -227,6 +229,16 @@ final class IrregularCodec {
     @BytesMin(0)
     static SecondaryIndex.Placement readPlacement(BinaryReader reader) {
         return SecondaryIndex.Placement.NONE;
+    }
+
+    /** A vector index is asked for by a change of its own. */
+    static void writeVector(BinaryWriter writer, Optional<VectorSchema> vector) {
+        Invariants.check(vector.isEmpty(), "AddIndex carries no vector index");
+    }
+
+    @BytesMin(0)
+    static Optional<VectorSchema> readVector(BinaryReader reader) {
+        return Optional.empty();
     }
 
     static void write(BinaryWriter writer, ArchivedMoments moments) {}

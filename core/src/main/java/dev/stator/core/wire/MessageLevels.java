@@ -28,7 +28,7 @@ final class MessageLevels {
     private MessageLevels() {}
 
     static int levelOf(AdminRequest.CreateTable create) {
-        return create.table().settings().levelToCreate();
+        return create.table().levelToCreate();
     }
 
     static int levelOf(AdminRequest.StartTransfer start) {
@@ -80,6 +80,8 @@ final class MessageLevels {
             case PartitionRequest.WriteBatch _ -> FeatureLevel.WRITE_BATCHES;
             case PartitionRequest.Prepare prepare ->
                     prepare.change().map(MessageLevels::of).orElse(FIRST);
+            case PartitionRequest.Range range when range.search().isPresent() ->
+                    FeatureLevel.VECTOR_INDEXES;
             case PartitionRequest.Get _,
                     PartitionRequest.Range _,
                     PartitionRequest.Finish _,
@@ -104,6 +106,10 @@ final class MessageLevels {
 
     static int levelOf(PartitionResponse response) {
         return switch (response) {
+            case PartitionResponse.Page page when page.ranking().isPresent() ->
+                    FeatureLevel.VECTOR_INDEXES;
+            case PartitionResponse.Written written when written.changesVectors() ->
+                    FeatureLevel.VECTOR_INDEXES;
             case PartitionResponse.Got _,
                     PartitionResponse.ConditionFailed _,
                     PartitionResponse.Page _,

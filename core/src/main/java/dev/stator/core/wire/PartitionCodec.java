@@ -26,6 +26,7 @@ final class PartitionCodec {
     private static final int WAITING_READ_CHANGES = 12;
     private static final int READ_WRITES = 13;
     private static final int READ_ITEMS = 14;
+    private static final int SEARCH = 15;
 
     private static final int PUT = 1;
     private static final int UPDATE = 2;
@@ -62,6 +63,8 @@ final class PartitionCodec {
     private static final int CHANGES_WITHHELD = 34;
     private static final int WRITES_READ = 35;
     private static final int ITEMS_READ = 36;
+    private static final int RANKED_PAGE = 37;
+    private static final int WRITTEN_WITH_VECTORS = 38;
 
     private PartitionCodec() {}
 
@@ -209,7 +212,7 @@ final class PartitionCodec {
                             Fields.readKey(reader),
                             reader.readBoolean(),
                             Fields.readOptional(reader, ExpressionCodec::readProjection));
-            case RANGE ->
+            case RANGE, SEARCH ->
                     new PartitionRequest.Range(
                             Fields.readRange(reader),
                             reader.readBoolean(),
@@ -219,13 +222,16 @@ final class PartitionCodec {
                             readBounds(reader),
                             reader.readBoolean(),
                             Fields.readList(reader, 1, BinaryReader::readString),
-                            Fields.readOptional(reader, PartitionCodec::readIndexRead));
+                            Fields.readOptional(reader, PartitionCodec::readIndexRead),
+                            kind == SEARCH
+                                    ? Optional.of(SearchFields.readSearch(reader))
+                                    : Optional.empty());
             default -> throw Fields.unknown("kind of request to a partition", kind);
         };
     }
 
     private static void write(BinaryWriter writer, PartitionRequest.Range range) {
-        writer.writeByte(RANGE);
+        writer.writeByte(range.search().isPresent() ? SEARCH : RANGE);
         Fields.writeRange(writer, range.range());
         writer.writeBoolean(range.forward());
         writer.writeBoolean(range.consistent());
@@ -235,6 +241,7 @@ final class PartitionCodec {
         writer.writeBoolean(range.countOnly());
         Fields.writeList(writer, range.keyNames(), BinaryWriter::writeString);
         Fields.writeOptional(writer, range.index(), PartitionCodec::write);
+        range.search().ifPresent(search -> SearchFields.write(writer, search));
     }
 
     private static void write(BinaryWriter writer, PartitionRequest.ReadChanges read) {
@@ -433,14 +440,15 @@ final class PartitionCodec {
     }
 
     private static void write(BinaryWriter writer, PartitionResponse.Written written) {
-        writer.writeByte(written.indexUnits().isEmpty() ? WRITTEN : WRITTEN_WITH_INDEXES);
+        int kind = written.changesVectors() ? WRITTEN_WITH_VECTORS : WRITTEN_WITH_INDEXES;
+        writer.writeByte(written.indexUnits().isEmpty() ? WRITTEN : kind);
         Fields.writeItem(writer, written.before());
         Fields.writeItem(writer, written.after());
         writer.writeZigzag(written.beforeSizeBytes());
         writer.writeZigzag(written.afterSizeBytes());
         writer.writeVarint(written.collectionBytes());
         if (!written.indexUnits().isEmpty()) {
-            Fields.writeList(writer, written.indexUnits(), PartitionCodec::write);
+            Fields.writeList(writer, written.indexUnits(), (out, index) -> write(out, index, kind));
         }
     }
 
@@ -453,15 +461,21 @@ final class PartitionCodec {
                 reader.readVarint());
     }
 
-    private static void write(BinaryWriter writer, IndexUnits index) {
+    private static void write(BinaryWriter writer, IndexUnits index, int kind) {
         writer.writeString(index.name());
         writer.writeVarint(index.global().value());
         writer.writeVarint(index.units());
+        if (kind == WRITTEN_WITH_VECTORS) {
+            writer.writeVarint(index.vectorBytes());
+        }
     }
 
-    private static IndexUnits readIndexUnits(BinaryReader reader) {
+    private static IndexUnits readIndexUnits(BinaryReader reader, int kind) {
         return new IndexUnits(
-                reader.readString(), new TableId(reader.readVarint()), reader.readVarint32());
+                reader.readString(),
+                new TableId(reader.readVarint()),
+                reader.readVarint32(),
+                kind == WRITTEN_WITH_VECTORS ? reader.readVarint32() : 0);
     }
 
     private static void write(BinaryWriter writer, PartitionResponse.ItemsRead page) {
@@ -486,7 +500,7 @@ final class PartitionCodec {
     }
 
     private static void write(BinaryWriter writer, PartitionResponse.Page page) {
-        writer.writeByte(PAGE);
+        writer.writeByte(page.ranking().isPresent() ? RANKED_PAGE : PAGE);
         Fields.writeList(writer, page.items(), ItemCodec::write);
         writer.writeZigzag(page.count());
         writer.writeZigzag(page.evaluatedCount());
@@ -494,6 +508,18 @@ final class PartitionCodec {
         writer.writeVarint(page.fetched().bytes());
         writer.writeVarint(page.fetched().units());
         Fields.writeItem(writer, page.lastKey());
+        page.ranking().ifPresent(ranking -> SearchFields.write(writer, ranking));
+    }
+
+    private static PartitionResponse.Page readPage(BinaryReader reader, boolean isRanked) {
+        return new PartitionResponse.Page(
+                Fields.readList(reader, 1, ItemCodec::readEncoded),
+                reader.readZigzag32(),
+                reader.readZigzag32(),
+                reader.readZigzag(),
+                new PartitionResponse.Fetched(reader.readVarint(), reader.readVarint()),
+                readAnsweredItem(reader),
+                isRanked ? Optional.of(SearchFields.readRanking(reader)) : Optional.empty());
     }
 
     static PartitionResponse readResponse(BinaryReader reader) {
@@ -517,10 +543,10 @@ final class PartitionCodec {
     private static PartitionResponse readResponse(int kind, BinaryReader reader) {
         return switch (kind) {
             case WRITTEN -> readWritten(reader);
-            case WRITTEN_WITH_INDEXES ->
+            case WRITTEN_WITH_INDEXES, WRITTEN_WITH_VECTORS ->
                     readWritten(reader)
                             .withIndexes(
-                                    Fields.readList(reader, 3, PartitionCodec::readIndexUnits));
+                                    Fields.readList(reader, 3, in -> readIndexUnits(in, kind)));
             case CONDITION_FAILED ->
                     new PartitionResponse.ConditionFailed(
                             readAnsweredItem(reader), reader.readZigzag32());
@@ -528,14 +554,7 @@ final class PartitionCodec {
                     new PartitionResponse.Refused(
                             DerivedCodec.readApiError(reader), reader.readZigzag32());
             case GOT -> new PartitionResponse.Got(readAnsweredItem(reader), reader.readZigzag32());
-            case PAGE ->
-                    new PartitionResponse.Page(
-                            Fields.readList(reader, 1, ItemCodec::readEncoded),
-                            reader.readZigzag32(),
-                            reader.readZigzag32(),
-                            reader.readZigzag(),
-                            new PartitionResponse.Fetched(reader.readVarint(), reader.readVarint()),
-                            readAnsweredItem(reader));
+            case PAGE, RANKED_PAGE -> readPage(reader, kind == RANKED_PAGE);
             case NOT_LEADER ->
                     new PartitionResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
             case NOT_HERE -> new PartitionResponse.NotHere();

@@ -381,8 +381,33 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             PageBounds bounds,
             boolean countOnly,
             List<String> keyNames,
-            Optional<LocalIndexRead> index)
+            Optional<LocalIndexRead> index,
+            Optional<VectorSearch> search)
             implements PartitionRequest<ToRange> {
+        /** A read that is no vector search. */
+        public Range(
+                KeyRange range,
+                boolean forward,
+                boolean consistent,
+                Optional<Condition> filter,
+                Optional<Projection> projection,
+                PageBounds bounds,
+                boolean countOnly,
+                List<String> keyNames,
+                Optional<LocalIndexRead> index) {
+            this(
+                    range,
+                    forward,
+                    consistent,
+                    filter,
+                    projection,
+                    bounds,
+                    countOnly,
+                    keyNames,
+                    index,
+                    Optional.empty());
+        }
+
         @Override
         public Class<ToRange> answerType() {
             return ToRange.class;
@@ -433,7 +458,8 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
                     within,
                     countOnly,
                     keyNames,
-                    index);
+                    index,
+                    search);
         }
     }
 

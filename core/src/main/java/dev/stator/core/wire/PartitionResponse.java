@@ -2,6 +2,7 @@ package dev.stator.core.wire;
 
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -95,6 +96,10 @@ public sealed interface PartitionResponse {
                     : after;
         }
 
+        public boolean changesVectors() {
+            return !indexUnits.isEmpty() && indexUnits.stream().anyMatch(IndexUnits::isOfVectors);
+        }
+
         public Written withIndexes(List<IndexUnits> units) {
             return units.equals(indexUnits)
                     ? this
@@ -177,8 +182,19 @@ public sealed interface PartitionResponse {
             int evaluatedCount,
             long evaluatedBytes,
             Fetched fetched,
-            Optional<Item> lastKey)
+            Optional<Item> lastKey,
+            Optional<VectorSearch.Ranking> ranking)
             implements ToRange {
+        /** A page of a read that is no vector search. */
+        public Page(
+                List<Item> items,
+                int count,
+                int evaluatedCount,
+                long evaluatedBytes,
+                Fetched fetched,
+                Optional<Item> lastKey) {
+            this(items, count, evaluatedCount, evaluatedBytes, fetched, lastKey, Optional.empty());
+        }
 
         /** A page for which nothing was fetched. */
         public Page(
@@ -188,6 +204,17 @@ public sealed interface PartitionResponse {
                 long evaluatedBytes,
                 Optional<Item> lastKey) {
             this(items, count, evaluatedCount, evaluatedBytes, Fetched.NONE, lastKey);
+        }
+
+        /** Returns the bytes from which the read units follow. */
+        public long chargedBytes() {
+            return evaluatedBytes
+                    / (ranking.isPresent() ? CapacityUnits.SEARCHED_BYTES_PER_READ_BYTE : 1);
+        }
+
+        /** Returns at least the size of the items. */
+        public long heldBytes() {
+            return ranking.isPresent() ? ranking.get().sizeBytes() : evaluatedBytes;
         }
     }
 

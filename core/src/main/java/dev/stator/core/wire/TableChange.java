@@ -2,6 +2,7 @@ package dev.stator.core.wire;
 
 import dev.stator.generator.Tag;
 import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.Insights;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ScalarType;
@@ -9,6 +10,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
 import dev.stator.model.table.ThroughputLimits;
+import dev.stator.model.table.VectorSchema;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -99,6 +101,13 @@ public sealed interface TableChange {
 
     @Tag(value = 5, since = FeatureLevel.FIRST)
     record DropIndex(String indexName) implements IndexChange {}
+
+    @Tag(value = 32, since = FeatureLevel.VECTOR_INDEXES)
+    record AddVectorIndex(String indexName, IndexProjection projection, VectorSchema vector)
+            implements IndexChange {}
+
+    @Tag(value = 33, since = FeatureLevel.VECTOR_INDEXES)
+    record DropVectorIndex(String indexName) implements IndexChange {}
 
     /** An index is made or dropped, and the mode or the throughput of others changes with it. */
     @Tag(value = 9, since = FeatureLevel.FIRST)

@@ -80,7 +80,8 @@ final class TableCalls {
                 Optional.empty(),
                 TableOptions.NONE,
                 List.of(new ReplicaUpdate(kind, region, overrides)),
-                List.of(otherMembers));
+                List.of(otherMembers),
+                Optional.empty());
     }
 
     static ApiRequest expiry(boolean isEnabled) {
@@ -105,7 +106,8 @@ final class TableCalls {
                 Optional.empty(),
                 options,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     static ApiRequest encrypt(Optional<String> keyId) {
@@ -120,7 +122,8 @@ final class TableCalls {
                 Optional.empty(),
                 new TableOptions(Optional.empty(), Optional.of(sse), Optional.empty(), Map.of()),
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private static ThroughputSettings units(long reads, long writes) {
@@ -160,7 +163,8 @@ final class TableCalls {
                 Optional.of(List.of(update)),
                 TableOptions.NONE,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     static ApiRequest removeRegion(String region, boolean isConfirmed) {

@@ -8,11 +8,14 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A sound node without an archive, for tests that replace only some answers. */
 public interface PlainShardPort extends ShardPort {
@@ -113,4 +116,15 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default void undecodable(GroupId group, byte[] key, String detail) {}
+
+    @Override
+    default void readStore(
+            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
+        throw new IllegalStateException("no vector index");
+    }
+
+    @Override
+    default VectorCache vectorCache() {
+        throw new IllegalStateException("no vector index");
+    }
 }

@@ -46,7 +46,8 @@ class EncryptionTest {
                 Optional.empty(),
                 new TableOptions(Optional.empty(), Optional.of(asked), Optional.empty(), Map.of()),
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** What the answer tells, which is what there was before. */

@@ -59,7 +59,8 @@ class ReplicaUpdatesTest {
                 Optional.empty(),
                 TableOptions.NONE,
                 List.of(updates),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     static List<Arguments> refused() {

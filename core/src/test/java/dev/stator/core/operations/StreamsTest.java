@@ -84,7 +84,8 @@ class StreamsTest {
                 Optional.empty(),
                 streaming(viewType),
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private void set(Optional<StreamViewType> viewType) {

@@ -352,8 +352,8 @@ class TableOperationsTest {
                                 + "Table is being created with a stream enabled, UpdateViewType is"
                                 + " required"),
                 refused(
-                        onDemand().otherMembers(List.of("VectorIndexes")),
-                        INVALID + "VectorIndexes is not supported by this server"),
+                        onDemand().otherMembers(List.of("GlobalTableSourceArn")),
+                        INVALID + "GlobalTableSourceArn is not supported by this server"),
                 refused(
                         onDemand().tags(List.of(new Tag("k", "1"), new Tag("k", "2"))),
                         "Duplicate Tag Keys provided as input: Duplicate Tag Key found k"),

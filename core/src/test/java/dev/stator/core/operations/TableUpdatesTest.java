@@ -118,7 +118,8 @@ class TableUpdatesTest {
                 indexes.length == 0 ? Optional.empty() : Optional.of(List.of(indexes)),
                 options,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private static UpdateTableRequest update(
@@ -446,7 +447,8 @@ class TableUpdatesTest {
                                                 Optional.empty()))),
                         TableOptions.NONE,
                         List.of(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         assertThat(cluster.refuse(request).message())
                 .isEqualTo(
                         "One or more parameter values were invalid: Attributes cannot be redefined."

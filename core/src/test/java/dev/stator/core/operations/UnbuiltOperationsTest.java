@@ -26,8 +26,7 @@ class UnbuiltOperationsTest {
     private final FakeCluster cluster = Requests.clusterWithTables();
 
     private static UnbuiltRequest request(Operation operation) {
-        return new UnbuiltRequest(
-                operation, Optional.of(Requests.HASH), Optional.empty(), Optional.of(ARN));
+        return new UnbuiltRequest(operation, Optional.of(Requests.HASH), Optional.of(ARN));
     }
 
     static Stream<Operation> unbuilt() {
@@ -73,7 +72,6 @@ class UnbuiltOperationsTest {
                 new UnbuiltRequest(
                         Operation.DESCRIBE_TABLE_REPLICA_AUTO_SCALING,
                         Optional.of("Absent"),
-                        Optional.empty(),
                         Optional.empty());
         assertThat(cluster.refuse(autoScaling))
                 .isEqualTo(

@@ -64,7 +64,8 @@ class WarmThroughputTest {
                 indexes.length == 0 ? Optional.empty() : Optional.of(List.of(indexes)),
                 TableOptions.NONE,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private TableDescription describe() {

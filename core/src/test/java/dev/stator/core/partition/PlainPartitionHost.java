@@ -1,5 +1,7 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.store.ChainedReads;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.key.PlacementKey;
@@ -68,4 +70,14 @@ public interface PlainPartitionHost extends PartitionHost {
 
     @Override
     default void itemExpired() {}
+
+    @Override
+    default void read(ChainedReads reads, long account, Runnable then, Runnable damaged) {
+        throw new IllegalStateException("no vector index");
+    }
+
+    @Override
+    default VectorCache vectorCache() {
+        throw new IllegalStateException("no vector index");
+    }
 }

@@ -238,11 +238,12 @@ public final class Described {
                 || (name.equals("rack") && "".equals(value))
                 || (List.of("blind", "isStrict", "ofWrites").contains(name)
                         && Objects.equals(value, false))
-                || (List.of("waitMillis", "withheldBytes").contains(name)
+                || (List.of("waitMillis", "withheldBytes", "vectorBytes").contains(name)
                         && Objects.equals(value, 0))
                 || (name.equals("insights") && Map.of().equals(value))
                 || (List.of("indexUnits", "heldGroups").contains(name) && List.of().equals(value))
-                || (List.of("usage", "tableKeyId", "folded", "write").contains(name)
+                || (List.of("usage", "tableKeyId", "folded", "write", "vector", "search", "ranking")
+                                .contains(name)
                         && Optional.empty().equals(value));
     }
 

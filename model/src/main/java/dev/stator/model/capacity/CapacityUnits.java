@@ -21,6 +21,15 @@ public final class CapacityUnits {
     public static final int READ_UNIT_BYTES = 4_096;
     public static final int WRITE_UNIT_BYTES = 1_024;
 
+    /** The least that a write to a vector index, or a search of one, is reported to consume. */
+    public static final int VECTOR_BYTES_MIN = 1_024;
+
+    /**
+     * So many searched bytes are throttled as one that is read. A partition's 3,000 read units are
+     * then the 1 GB a second that the service allows.
+     */
+    public static final int SEARCHED_BYTES_PER_READ_BYTE = 40;
+
     private CapacityUnits() {}
 
     /** Read units for so many bytes of items; at least those of one block. */
@@ -59,6 +68,14 @@ public final class CapacityUnits {
         return before.projected().equals(after.projected())
                 ? OptionalDouble.empty()
                 : OptionalDouble.of(Math.max(units(before), units(after)));
+    }
+
+    /** Returns the VectorWriteRequestBytes of an entry that changes; see {@link #indexWrite}. */
+    public static int vectorWriteBytes(@Nullable IndexEntry before, @Nullable IndexEntry after) {
+        int removed = before == null ? 0 : Math.max(VECTOR_BYTES_MIN, before.sizeBytes());
+        int added = after == null ? 0 : Math.max(VECTOR_BYTES_MIN, after.sizeBytes());
+        boolean stays = before != null && after != null && before.key().equals(after.key());
+        return stays ? Math.max(removed, added) : removed + added;
     }
 
     private static double units(IndexEntry entry) {

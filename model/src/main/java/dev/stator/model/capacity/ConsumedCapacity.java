@@ -13,15 +13,19 @@ import java.util.SequencedMap;
  * @param table the table alone; zero for a read of a global index
  * @param localIndexes by name, only those that consumed something
  * @param globalIndexes by name, only those that consumed something
+ * @param vectorWriteBytes by the name of the vector index; they are no part of the total
  */
 public record ConsumedCapacity(
         String tableName,
         Capacity table,
         SequencedMap<String, Capacity> localIndexes,
-        SequencedMap<String, Capacity> globalIndexes) {
+        SequencedMap<String, Capacity> globalIndexes,
+        SequencedMap<String, Long> vectorWriteBytes) {
     public ConsumedCapacity {
         localIndexes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(localIndexes));
         globalIndexes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(globalIndexes));
+        vectorWriteBytes =
+                Collections.unmodifiableSequencedMap(new LinkedHashMap<>(vectorWriteBytes));
     }
 
     public static ConsumedCapacity none(String tableName) {
@@ -29,7 +33,12 @@ public record ConsumedCapacity(
     }
 
     public static ConsumedCapacity ofTable(String tableName, Capacity table) {
-        return new ConsumedCapacity(tableName, table, new LinkedHashMap<>(), new LinkedHashMap<>());
+        return new ConsumedCapacity(
+                tableName,
+                table,
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>());
     }
 
     /** Over the table and all indexes. */
@@ -45,17 +54,24 @@ public record ConsumedCapacity(
     }
 
     public ConsumedCapacity plusTable(Capacity more) {
-        return new ConsumedCapacity(tableName, table.plus(more), localIndexes, globalIndexes);
+        return new ConsumedCapacity(
+                tableName, table.plus(more), localIndexes, globalIndexes, vectorWriteBytes);
     }
 
     public ConsumedCapacity plusLocalIndex(String name, Capacity more) {
         return new ConsumedCapacity(
-                tableName, table, added(localIndexes, name, more), globalIndexes);
+                tableName, table, added(localIndexes, name, more), globalIndexes, vectorWriteBytes);
     }
 
     public ConsumedCapacity plusGlobalIndex(String name, Capacity more) {
         return new ConsumedCapacity(
-                tableName, table, localIndexes, added(globalIndexes, name, more));
+                tableName, table, localIndexes, added(globalIndexes, name, more), vectorWriteBytes);
+    }
+
+    public ConsumedCapacity plusVectorIndex(String name, long bytes) {
+        SequencedMap<String, Long> sum = new LinkedHashMap<>(vectorWriteBytes);
+        sum.merge(name, bytes, Long::sum);
+        return new ConsumedCapacity(tableName, table, localIndexes, globalIndexes, sum);
     }
 
     /** The sum with what another part of the request consumed of the same table. */
@@ -66,6 +82,9 @@ public record ConsumedCapacity(
         }
         for (var index : other.globalIndexes.entrySet()) {
             sum = sum.plusGlobalIndex(index.getKey(), index.getValue());
+        }
+        for (var index : other.vectorWriteBytes.entrySet()) {
+            sum = sum.plusVectorIndex(index.getKey(), index.getValue());
         }
         return sum;
     }

@@ -73,6 +73,16 @@ public final class ItemCodec {
         writeEntries(writer, item.attributes());
     }
 
+    /** Reads at most so many of an item's first attributes. */
+    public static Item readFirst(BinaryReader reader, int attributes) {
+        int count = Math.min(attributes, reader.readCount(MIN_ENTRY_BYTES));
+        AttributesBuilder first = new AttributesBuilder(count);
+        for (int i = 0; i < count; i++) {
+            first.put(reader.readString(), readValue(reader));
+        }
+        return first.toItem();
+    }
+
     public static Item readItem(BinaryReader reader) {
         return readAttributes(reader).toItem();
     }
@@ -86,6 +96,12 @@ public final class ItemCodec {
         skipItem(reader);
         byte[] bytes = Arrays.copyOfRange(reader.unsafeArray(), from, reader.skip(0));
         return new Item(new EncodedItem(bytes, 0, bytes.length));
+    }
+
+    /** Returns the same item in the compact form of {@link #readEncoded}. */
+    public static Item encoded(Item item) {
+        byte[] bytes = encode(item);
+        return new Item(new EncodedItem(bytes, 1, bytes.length));
     }
 
     static AttributesBuilder readAttributes(BinaryReader reader) {

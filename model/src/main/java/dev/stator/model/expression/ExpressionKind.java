@@ -7,6 +7,7 @@ enum ExpressionKind {
     FILTER("FilterExpression"),
     PROJECTION("ProjectionExpression"),
     KEY_CONDITION("KeyConditionExpression"),
+    SEARCH_CONDITION("SearchConditionExpression"),
     /** No parameter of its own, but part of a statement; messages name none. */
     STATEMENT("");
 

@@ -34,6 +34,15 @@ public final class ExpressionParser {
                 new ExpressionReader(ExpressionKind.FILTER, expression, context));
     }
 
+    /** Parses a SearchConditionExpression. */
+    public static SearchCondition parseSearchCondition(
+            String expression, ExpressionContext context) {
+        return new SearchCondition(
+                ConditionParser.parse(
+                        new ExpressionReader(
+                                ExpressionKind.SEARCH_CONDITION, expression, context)));
+    }
+
     /** Parses a ProjectionExpression. */
     public static Projection parseProjection(String expression, ExpressionContext context) {
         return PathListParser.parse(

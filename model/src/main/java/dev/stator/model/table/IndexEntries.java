@@ -2,6 +2,7 @@ package dev.stator.model.table;
 
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.capacity.IndexEntry;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * every key attribute of the index has none. Entries are ordered by the key of the index and, where
  * that is equal, by the hash of what makes the item unique, as they are in the service: of the
  * whole key of the table, or of the sort key alone among the items of one partition key.
+ *
+ * <p>An entry of a vector index begins with the {@linkplain Vectors packed} vector and the
+ * attributes of the search schema, so that a search decodes nothing else.
  */
 public final class IndexEntries {
     private final KeySchema tableKey;
@@ -70,12 +74,14 @@ public final class IndexEntries {
 
     /** The entry of an item, or nothing if the item is not in the index. */
     public Optional<IndexEntry> of(Item item) {
-        return placementOf(item).map(key -> new IndexEntry(key, project(item)));
+        return placementOf(item)
+                .flatMap(key -> project(item).map(entry -> new IndexEntry(key, entry)));
     }
 
     /**
      * Where the entry of an item stands in the order of the index, or nothing if the item is not in
-     * it. Follows from the {@link #keyNames} of the item alone.
+     * it. Follows from the {@link #keyNames} of the item alone, so it does not tell whether the
+     * item has a vector.
      */
     public Optional<PlacementKey> placementOf(Item item) {
         List<AttributeValue> partitionKey =
@@ -139,17 +145,29 @@ public final class IndexEntries {
         return bytes > 0 && bytes <= maxBytes ? value : null;
     }
 
-    private Item project(Item item) {
-        if (projectsAll()) {
-            return item;
+    private Optional<Item> project(Item item) {
+        VectorSchema vector = index.vector().orElse(null);
+        if (vector == null && projectsAll()) {
+            return Optional.of(item);
         }
         AttributesBuilder kept = new AttributesBuilder();
+        if (vector != null) {
+            Bytes packed = vector.vectorOf(item);
+            if (packed == null) {
+                return Optional.empty();
+            }
+            kept.put(vector.attribute(), new AttributeValue.B(packed));
+            for (KeyAttribute attribute : vector.searchAttributes()) {
+                Optional.ofNullable(item.get(attribute.name()))
+                        .ifPresent(value -> kept.put(attribute.name(), value));
+            }
+        }
         item.attributes()
                 .forEach((name, value) -> {
-                    if (projected.contains(name)) {
+                    if (projects(name) && (vector == null || !name.equals(vector.attribute()))) {
                         kept.put(name, value);
                     }
                 });
-        return kept.toItem();
+        return Optional.of(kept.toItem());
     }
 }

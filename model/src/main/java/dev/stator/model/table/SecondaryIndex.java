@@ -2,6 +2,7 @@ package dev.stator.model.table;
 
 import dev.stator.generator.Withers;
 import java.util.List;
+import java.util.Optional;
 
 /** An index of a table. */
 public sealed interface SecondaryIndex {
@@ -10,6 +11,16 @@ public sealed interface SecondaryIndex {
     IndexKeySchema keySchema();
 
     IndexProjection projection();
+
+    /** Returns empty unless it is a vector index. */
+    default Optional<VectorSchema> vector() {
+        return Optional.empty();
+    }
+
+    /** Returns the attributes whose types the index needs in AttributeDefinitions. */
+    default List<KeyAttribute> definedAttributes() {
+        return vector().map(VectorSchema::searchAttributes).orElseGet(keySchema()::attributes);
+    }
 
     /** Lives in the partitions of its table; made with the table only. */
     record Local(String name, IndexKeySchema keySchema, IndexProjection projection)
@@ -27,7 +38,8 @@ public sealed interface SecondaryIndex {
             IndexProjection projection,
             State state,
             Throughput throughput,
-            Placement placement)
+            Placement placement,
+            Optional<VectorSchema> vector)
             implements SecondaryIndex, SecondaryIndexGlobalWithers {
 
         /** An index that is wanted but has no partitions yet. */
@@ -37,7 +49,26 @@ public sealed interface SecondaryIndex {
                 IndexProjection projection,
                 State state,
                 Throughput throughput) {
-            this(name, keySchema, projection, state, throughput, Placement.NONE);
+            this(name, keySchema, projection, state, throughput, Placement.NONE, Optional.empty());
+        }
+
+        /** Returns a vector index that has no partitions yet. */
+        public static Global ofVectors(
+                String name, KeySchema tableKey, IndexProjection projection, VectorSchema vector) {
+            Throughput onDemand =
+                    new Throughput(
+                            ProvisionedThroughput.NONE,
+                            ThroughputChanges.NONE,
+                            ThroughputLimits.NONE,
+                            Throughput.WARM_ON_DEMAND);
+            return new Global(
+                    name,
+                    vector.indexKey(tableKey),
+                    projection,
+                    State.ACTIVE,
+                    onDemand,
+                    Placement.NONE,
+                    Optional.of(vector));
         }
     }
 

@@ -95,6 +95,14 @@ public record TableDescriptor(
         return restore != null && restore.isClosed();
     }
 
+    /** Returns the feature level that a CreateTable of this table needs. */
+    public int levelToCreate() {
+        if (settings.global() != null || !schema.vectorIndexes().isEmpty()) {
+            return 10;
+        }
+        return settings.stream() == null ? 1 : 2;
+    }
+
     public KeySchema key() {
         return schema.key();
     }

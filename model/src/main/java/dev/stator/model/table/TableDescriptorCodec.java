@@ -197,6 +197,34 @@ public final class TableDescriptorCodec {
                         "Partitions",
                         index.placement().partitions(),
                         TableDescriptorCodec::writePartition);
+        index.vector().ifPresent(vector -> writer.record("Vector", vector(vector)));
+    }
+
+    private static FieldWriter vector(VectorSchema vector) {
+        return new FieldWriter()
+                .string("Attribute", vector.attribute())
+                .number("Dimensions", vector.dimensions())
+                .constant("Distance", vector.distance())
+                .records(
+                        "SearchSchema",
+                        vector.searchSchema(),
+                        (field, element) ->
+                                field.string("Name", element.attribute().name())
+                                        .bool("IsHash", element.isHash()));
+    }
+
+    private static VectorSchema readVector(
+            FieldReader reader, Map<String, ScalarType> definitions) {
+        return new VectorSchema(
+                reader.string("Attribute"),
+                reader.integer("Dimensions"),
+                reader.constant("Distance", DistanceFunction.class),
+                reader.records(
+                        "SearchSchema",
+                        field ->
+                                new VectorSchema.Element(
+                                        keyAttribute(definitions, field.string("Name")),
+                                        field.bool("IsHash"))));
     }
 
     private static SecondaryIndex.Local readLocalIndex(
@@ -218,7 +246,10 @@ public final class TableDescriptorCodec {
                         ? new SecondaryIndex.Placement(
                                 new TableId(reader.number("IndexId")),
                                 reader.records("Partitions", TableDescriptorCodec::readPartition))
-                        : SecondaryIndex.Placement.NONE);
+                        : SecondaryIndex.Placement.NONE,
+                reader.has("Vector")
+                        ? Optional.of(readVector(reader.record("Vector"), definitions))
+                        : Optional.empty());
     }
 
     private static IndexKeySchema readIndexKey(

@@ -68,6 +68,16 @@ public record TableSchema(
         return new TableSchema(key, attributeDefinitions, localIndexes, changed);
     }
 
+    /** Returns those of the global indexes that are vector indexes. */
+    public List<SecondaryIndex.Global> vectorIndexes() {
+        return globalIndexes.stream().filter(index -> index.vector().isPresent()).toList();
+    }
+
+    /** Returns the other global indexes, which the API lists as GlobalSecondaryIndexes. */
+    public List<SecondaryIndex.Global> globalSecondaryIndexes() {
+        return globalIndexes.stream().filter(index -> index.vector().isEmpty()).toList();
+    }
+
     public Optional<SecondaryIndex> index(String name) {
         for (SecondaryIndex.Local index : localIndexes) {
             if (index.name().equals(name)) {

@@ -118,11 +118,6 @@ public record TableSettings(
     /** The restore that has filled a table, and when it ended. */
     public record Restored(Restore restore, long endedMillis) {}
 
-    /** Returns the feature level that a CreateTable with these settings needs. */
-    public int levelToCreate() {
-        return global != null ? 10 : stream == null ? 1 : 2;
-    }
-
     /**
      * @param changed null to disable
      */

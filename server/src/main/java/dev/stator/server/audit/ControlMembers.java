@@ -26,6 +26,7 @@ final class ControlMembers {
                     TableName TableArn IndexName ResourceArn StreamArn GlobalTableName RegionName
                     AttributeDefinitions KeySchema LocalSecondaryIndexes GlobalSecondaryIndexes
                     GlobalSecondaryIndexUpdates BillingMode ProvisionedThroughput OnDemandThroughput WarmThroughput
+                    VectorIndexes VectorIndexUpdates VectorIndexOverride
                     StreamSpecification SSESpecification TableClass DeletionProtectionEnabled Tags TagKeys
                     TimeToLiveSpecification ContributorInsightsAction ContributorInsightsMode
                     ResourcePolicy Policy ExpectedRevisionId ConfirmRemoveSelfResourceAccess

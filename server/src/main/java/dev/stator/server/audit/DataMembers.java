@@ -17,6 +17,7 @@ import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.queries.SearchVectorsRequest;
 import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import dev.stator.core.operations.statements.ExecuteTransactionRequest;
@@ -101,6 +102,15 @@ public final class DataMembers {
                                     "keyConditionExpression",
                                     query.keyCondition().expression().orElse(null));
             case ScanRequest scan -> range(scan.tableName(), scan.read());
+            case SearchVectorsRequest search ->
+                    read(
+                                    new Fields().put("tableName", search.tableName()),
+                                    search.projection(),
+                                    search.expressionAttributes())
+                            .put("indexName", search.indexName())
+                            .put(
+                                    "searchConditionExpression",
+                                    search.conditionExpression().orElse(null));
             case ExecuteStatementRequest one -> statement(one.statement());
             case GetShardIteratorRequest get ->
                     new Fields()

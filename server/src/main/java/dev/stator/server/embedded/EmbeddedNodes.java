@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Invariants;
@@ -27,6 +28,7 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.store.SharedVectorCache;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +81,7 @@ final class EmbeddedNodes implements AutoCloseable {
     private final ZoneDirectories zones;
     private final Genesis genesis;
     private final Shared shared;
+    private final VectorCache vectors;
     private final Consumer<String> allStopped;
 
     /** The running and the stopped nodes. A restarted node replaces its predecessor. */
@@ -103,6 +106,7 @@ final class EmbeddedNodes implements AutoCloseable {
         this.zones = zones;
         this.genesis = genesis;
         this.shared = shared;
+        this.vectors = SharedVectorCache.soft(shared.memory().vectorCacheBytes());
         this.allStopped = allStopped;
     }
 
@@ -206,7 +210,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
                         shared.jobs(),
                         shared.throttling(),
-                        shared.meter());
+                        shared.meter(),
+                        vectors);
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

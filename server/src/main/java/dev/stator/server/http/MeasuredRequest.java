@@ -15,6 +15,7 @@ import dev.stator.core.operations.items.PutItemRequest;
 import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.core.operations.queries.SearchVectorsRequest;
 import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.core.operations.statements.ExecuteStatementRequest;
 import dev.stator.core.operations.statements.ExecuteTransactionRequest;
@@ -157,6 +158,7 @@ abstract class MeasuredRequest {
             case DeleteItemRequest delete -> List.of(delete.tableName());
             case QueryRequest query -> List.of(query.tableName());
             case ScanRequest scan -> List.of(scan.tableName());
+            case SearchVectorsRequest search -> List.of(search.tableName());
             case BatchGetItemRequest batch -> batch.requestItems().keySet();
             case BatchWriteItemRequest batch -> batch.requestItems().keySet();
             case TransactGetItemsRequest get ->

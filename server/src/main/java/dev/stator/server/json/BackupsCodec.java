@@ -216,6 +216,7 @@ final class BackupsCodec {
     }
 
     private static void writeIndexes(TableDescription table, JsonGenerator out) {
+        VectorIndexCodec.write(table, false, out);
         if (!table.globalSecondaryIndexes().isEmpty()) {
             out.writeArrayPropertyStart("GlobalSecondaryIndexes");
             for (GlobalSecondaryIndexDescription index : table.globalSecondaryIndexes()) {

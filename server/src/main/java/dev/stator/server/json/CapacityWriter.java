@@ -39,6 +39,19 @@ final class CapacityWriter {
         consumed.table().ifPresent(table -> write("Table", table, out));
         writeIndexes("LocalSecondaryIndexes", consumed.localSecondaryIndexes(), out);
         writeIndexes("GlobalSecondaryIndexes", consumed.globalSecondaryIndexes(), out);
+        if (!consumed.vectorWriteBytes().isEmpty()) {
+            out.writeObjectPropertyStart("VectorIndexes");
+            consumed.vectorWriteBytes()
+                    .forEach((index, bytes) ->
+                            writeBytes(index, "VectorWriteRequestBytes", bytes, out));
+            out.writeEndObject();
+        }
+        out.writeEndObject();
+    }
+
+    static void writeBytes(String name, String member, long bytes, JsonGenerator out) {
+        out.writeObjectPropertyStart(name);
+        out.writeNumberProperty(member, (double) bytes);
         out.writeEndObject();
     }
 

@@ -7,6 +7,7 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.model.table.BillingMode;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class CreateTableCodec {
 
     /** Members of the service model that the request record has no shape for. */
     private static final List<String> OTHER_MEMBERS =
-            List.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode", "VectorIndexes");
+            List.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
 
     private CreateTableCodec() {}
 
@@ -47,6 +48,7 @@ final class CreateTableCodec {
         private @Nullable List<KeySchemaElement> keySchema;
         private @Nullable List<LocalSecondaryIndex> localIndexes;
         private @Nullable List<GlobalSecondaryIndex> globalIndexes;
+        private @Nullable List<VectorIndex> vectorIndexes;
         private @Nullable List<Tag> tags;
         private @Nullable String resourcePolicy;
         private final BillingModeReader billing = new BillingModeReader();
@@ -76,6 +78,9 @@ final class CreateTableCodec {
                 case "GlobalSecondaryIndexes" ->
                         globalIndexes =
                                 IndexReader.global(in, IndexReader.Place.TABLE, ofGlobalIndexes);
+                case "VectorIndexes" ->
+                        vectorIndexes =
+                                VectorIndexCodec.indexes(in, "vectorIndexes", ofGlobalIndexes);
                 case "Tags" -> tags = TableOptionsReader.tags(in);
                 case "ResourcePolicy" -> resourcePolicy = in.string();
                 default -> readSettingOrSkip(member, in);
@@ -122,6 +127,7 @@ final class CreateTableCodec {
                     Optional.ofNullable(keySchema),
                     Optional.ofNullable(localIndexes),
                     Optional.ofNullable(globalIndexes),
+                    Optional.ofNullable(vectorIndexes),
                     mode,
                     throughput.settings(),
                     knownOptions,

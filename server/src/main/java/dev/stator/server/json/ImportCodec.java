@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.backups.ImportTableRequest;
 import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.core.transfer.BucketPath;
@@ -176,6 +177,7 @@ final class ImportCodec {
         private @Nullable List<AttributeDefinition> definitions;
         private @Nullable List<KeySchemaElement> keySchema;
         private @Nullable List<GlobalSecondaryIndex> indexes;
+        private @Nullable List<VectorIndex> vectorIndexes;
         private @Nullable SseSpecification sse;
         private Optional<BillingMode> mode = Optional.empty();
         private final List<String> others = new ArrayList<>();
@@ -197,7 +199,10 @@ final class ImportCodec {
                         sse = TableOptionsReader.sse(in, TABLE + ".sSESpecification", ofMembers);
                 case "ProvisionedThroughput", "OnDemandThroughput" ->
                         throughput.read(member, TABLE + ".", in, ofMembers);
-                case "VectorIndexes", "LocalSecondaryIndexes" -> {
+                case "VectorIndexes" ->
+                        vectorIndexes =
+                                VectorIndexCodec.indexes(in, TABLE + ".vectorIndexes", ofMembers);
+                case "LocalSecondaryIndexes" -> {
                     others.add(TABLE + "." + member);
                     in.skip();
                 }
@@ -220,6 +225,7 @@ final class ImportCodec {
                     Optional.ofNullable(keySchema),
                     Optional.empty(),
                     Optional.ofNullable(indexes),
+                    Optional.ofNullable(vectorIndexes),
                     mode,
                     throughput.settings(),
                     new TableOptions(

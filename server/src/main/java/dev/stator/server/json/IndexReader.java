@@ -112,7 +112,7 @@ final class IndexReader {
                 indexName == null ? "" : indexName, throughput.settings());
     }
 
-    private static String indexToDelete(RequestReader in, String path, Violations violations) {
+    static String indexToDelete(RequestReader in, String path, Violations violations) {
         String indexName = null;
         in.beginStructure(Position.MEMBER);
         String member;

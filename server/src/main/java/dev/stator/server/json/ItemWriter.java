@@ -91,7 +91,7 @@ final class ItemWriter {
         out.writeEndObject();
     }
 
-    private static void writeValue(AttributeValue value, JsonGenerator out) {
+    static void writeValue(AttributeValue value, JsonGenerator out) {
         out.writeStartObject();
         switch (value) {
             case AttributeValue.S(String text) -> {

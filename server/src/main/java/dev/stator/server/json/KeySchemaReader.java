@@ -70,8 +70,8 @@ final class KeySchemaReader {
     }
 
     /** The name of an attribute and something that is said of it, as far as they are given. */
-    private record TypedName(@Nullable String name, @Nullable String type) {
-        static TypedName read(RequestReader in, String typeMember) {
+    record TypedName(@Nullable String name, @Nullable String type) {
+        static TypedName read(RequestReader in, @Nullable String typeMember) {
             String name = null;
             String type = null;
             in.beginStructure(Position.VALUE);

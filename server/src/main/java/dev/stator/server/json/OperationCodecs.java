@@ -28,6 +28,7 @@ import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.SearchVectorsResponse;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;
 import dev.stator.core.operations.api.TransferResponse;
@@ -115,6 +116,11 @@ final class OperationCodecs {
                 DeleteItemCodec::write);
         add(Operation.QUERY, QueryCodec::read, QueryResponse.class, QueryCodec::write);
         add(Operation.SCAN, ScanCodec::read, ScanResponse.class, ScanCodec::write);
+        add(
+                Operation.SEARCH_VECTORS,
+                SearchVectorsCodec::read,
+                SearchVectorsResponse.class,
+                SearchVectorsCodec::write);
         add(
                 Operation.BATCH_GET_ITEM,
                 BatchGetItemCodec::read,

@@ -7,9 +7,9 @@ import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.backups.BackupRequest;
 import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
-import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.ProvisionedThroughput;
@@ -97,7 +97,7 @@ final class RestoreCodec {
         private @Nullable List<LocalSecondaryIndex> localIndexes;
         private @Nullable List<GlobalSecondaryIndex> globalIndexes;
         private @Nullable SseSpecification sse;
-        private boolean hasVectorIndexes;
+        private @Nullable List<VectorIndex> vectorIndexes;
         private final Violations ofOverrides = new Violations();
 
         void read(String member, RequestReader in) {
@@ -130,13 +130,9 @@ final class RestoreCodec {
                                 IndexReader.global(in, IndexReader.Place.OVERRIDE, ofOverrides);
                 case "SSESpecificationOverride" ->
                         sse = TableOptionsReader.sse(in, "sSESpecificationOverride", ofOverrides);
-                case "VectorIndexOverride" -> {
-                    in.beginList();
-                    while (in.nextElement()) {
-                        hasVectorIndexes = true;
-                        in.skip();
-                    }
-                }
+                case "VectorIndexOverride" ->
+                        vectorIndexes =
+                                VectorIndexCodec.indexes(in, "vectorIndexOverride", ofOverrides);
                 default -> in.skip();
             }
         }
@@ -163,9 +159,7 @@ final class RestoreCodec {
         }
 
         RestoreOverrides overrides() {
-            if (hasVectorIndexes) {
-                throw Refusal.unsupported("VectorIndexOverride");
-            }
+
             ThroughputSettings throughput =
                     new ThroughputSettings(
                             Optional.ofNullable(provisioned),
@@ -176,6 +170,7 @@ final class RestoreCodec {
                     throughput,
                     Optional.ofNullable(localIndexes),
                     Optional.ofNullable(globalIndexes),
+                    Optional.ofNullable(vectorIndexes),
                     Optional.ofNullable(sse));
         }
 

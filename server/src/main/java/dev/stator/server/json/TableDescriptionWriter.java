@@ -56,6 +56,7 @@ final class TableDescriptionWriter {
         out.writeNumberProperty("TableSizeBytes", table.tableSizeBytes());
         out.writeStringProperty("TableStatus", table.tableStatus().name());
         table.billingModeSummary().ifPresent(summary -> writeThroughputMode(summary, out));
+        VectorIndexCodec.write(table, true, out);
         table.warmThroughput().ifPresent(warm -> writeWarm(warm, out));
         out.writeEndObject();
     }
@@ -84,6 +85,7 @@ final class TableDescriptionWriter {
                             "KMSMasterKeyId", keyId.or(sse::kmsMasterKeyArn), out);
                     out.writeEndObject();
                 });
+        VectorIndexCodec.write(table, false, out);
         if (!table.globalSecondaryIndexes().isEmpty()) {
             out.writeArrayPropertyStart("GlobalSecondaryIndexes");
             for (GlobalSecondaryIndexDescription index : table.globalSecondaryIndexes()) {

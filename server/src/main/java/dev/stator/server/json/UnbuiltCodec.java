@@ -19,50 +19,42 @@ final class UnbuiltCodec {
     private static final int NAME_LENGTH_MIN = 3;
     private static final int NAME_LENGTH_MAX = 255;
     private static final String GLOBAL_TABLE_NAME = "GlobalTableName";
+    private static final NumberMember LIMIT = new NumberMember("limit", 1, Integer.MAX_VALUE);
+    private static final StringMember STREAM_ARN = new StringMember("streamArn", 37, 1024, false);
 
     private UnbuiltCodec() {}
 
     static UnbuiltRequest read(Operation operation, RequestReader in) {
         String tableName = null;
-        String indexName = null;
+
         String resource = null;
-        UnbuiltMembers members = new UnbuiltMembers();
+        Violations violations = new Violations();
         String resourceMember = resourceMember(operation);
         Set<String> present = new HashSet<>();
         in.beginRequest();
         String member;
         while ((member = in.nextMember()) != null) {
             present.add(member);
-            switch (member) {
-                case "TableName" -> tableName = in.string();
-                case "IndexName" -> indexName = in.string();
-                default -> {
-                    if (member.equals(resourceMember)) {
-                        resource = in.string();
-                    } else if (!members.read(member, in)) {
-                        UnbuiltShapes.checkMember(
-                                operation.wireName(), member, in, members.violations());
-                    }
-                }
+            if (member.equals("TableName")) {
+                tableName = in.string();
+            } else if (member.equals(resourceMember)) {
+                resource = in.string();
+            } else if (member.equals("Limit")) {
+                LIMIT.check(in.integer(), violations);
+            } else {
+                UnbuiltShapes.checkMember(operation.wireName(), member, in, violations);
             }
         }
         in.endRequest();
         if (isKinesis(operation)) {
-            members.checkDestination(resource);
+            STREAM_ARN.check(resource, violations);
         }
-        if (operation == Operation.SEARCH_VECTORS && indexName != null) {
-            MemberConstraints.INDEX_NAME.checkUnquoted(indexName, members.violations());
-        }
-        check(operation, tableName, present, members.violations());
-        members.checkTogether();
+        check(operation, tableName, present, violations);
         if (resourceMember.equals(GLOBAL_TABLE_NAME)) {
             checkLength("TableName", resource);
         }
         return new UnbuiltRequest(
-                operation,
-                Optional.ofNullable(tableName),
-                Optional.ofNullable(indexName),
-                Optional.ofNullable(resource));
+                operation, Optional.ofNullable(tableName), Optional.ofNullable(resource));
     }
 
     /** Some operations tell in words of their own that a name is too short or long. */
@@ -113,7 +105,6 @@ final class UnbuiltCodec {
                     UPDATE_KINESIS_STREAMING_DESTINATION ->
                     List.of("StreamArn");
 
-            case SEARCH_VECTORS -> List.of("IndexName", "SearchVector", "TopK");
             default -> {
                 String resource = resourceMember(operation);
                 yield resource.isEmpty() ? List.of() : List.of(resource);

@@ -34,11 +34,7 @@ final class UnbuiltShapes {
 
         record Truth() implements Shape {}
 
-        record Value() implements Shape {}
-
         record Sequence(String element, Bounds length) implements Shape {}
-
-        record Entries(String value) implements Shape {}
 
         record Structure(SequencedMap<String, Member> members) implements Shape {}
     }
@@ -98,9 +94,9 @@ final class UnbuiltShapes {
             case "enum" -> new Shape.Constant(List.of(words).subList(2, words.length));
             case "number" -> new Shape.Whole(Bounds.of(words, 2));
             case "truth" -> new Shape.Truth();
-            case "value" -> new Shape.Value();
+
             case "list" -> new Shape.Sequence(words[2], Bounds.of(words, 3));
-            case "map" -> new Shape.Entries(words[2]);
+
             default -> structure(words);
         };
     }
@@ -151,18 +147,9 @@ final class UnbuiltShapes {
                 bounds.check(number, Long.toString(number), "value", path, violations);
             }
             case Shape.Truth() -> in.bool();
-            case Shape.Value() -> in.values().member();
+
             case Shape.Sequence(String element, Bounds length) ->
                     checkElements(element, length, path, in, violations);
-            case Shape.Entries(String value) -> {
-                in.beginMap();
-                String key;
-                while ((key = in.nextKey()) != null) {
-                    if (!in.isNull()) {
-                        check(value, path + "." + key + ".member", in, violations);
-                    }
-                }
-            }
             case Shape.Structure(var members) -> checkMembers(members, path, in, violations);
         }
     }

@@ -5,6 +5,7 @@ import dev.stator.core.operations.api.GlobalSecondaryIndexUpdate;
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.UpdateTableResponse;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.core.wire.TableChange;
@@ -18,10 +19,7 @@ import tools.jackson.core.JsonGenerator;
 final class UpdateTableCodec {
     /** Members of the service model that the request record has no shape for. */
     private static final List<String> OTHER_MEMBERS =
-            List.of(
-                    "GlobalTableWitnessUpdates",
-                    "GlobalTableSettingsReplicationMode",
-                    "VectorIndexUpdates");
+            List.of("GlobalTableWitnessUpdates", "GlobalTableSettingsReplicationMode");
 
     private UpdateTableCodec() {}
 
@@ -38,6 +36,7 @@ final class UpdateTableCodec {
         String tableName = null;
         List<AttributeDefinition> attributeDefinitions = null;
         List<GlobalSecondaryIndexUpdate> indexUpdates = null;
+        List<VectorIndex.Update> vectorUpdates = null;
         BillingModeReader billing = new BillingModeReader();
         ThroughputReader throughput = new ThroughputReader();
         TableOptionsReader options = new TableOptionsReader();
@@ -53,6 +52,7 @@ final class UpdateTableCodec {
                         attributeDefinitions = KeySchemaReader.attributeDefinitions(in, "", nested);
                 case "GlobalSecondaryIndexUpdates" ->
                         indexUpdates = IndexReader.updates(in, nested);
+                case "VectorIndexUpdates" -> vectorUpdates = VectorIndexCodec.updates(in, nested);
                 case "ReplicaUpdates" -> replicaUpdates = ReplicaUpdateReader.read(in, nested);
                 case "MultiRegionConsistency" -> otherMembers.addAll(consistency(in.string()));
                 case "DisassociationProtectionEnabled" ->
@@ -90,7 +90,8 @@ final class UpdateTableCodec {
                 Optional.ofNullable(indexUpdates),
                 knownOptions,
                 replicaUpdates,
-                otherMembers);
+                otherMembers,
+                Optional.ofNullable(vectorUpdates));
     }
 
     static void write(UpdateTableResponse response, JsonGenerator out) {

@@ -147,6 +147,11 @@ public record MemoryBudget(
         return share(clusterHeapBytes(), 1, 10 * MIB);
     }
 
+    /** For the rounded vectors of searches. They lie beside the shares, and yield to all else. */
+    public long vectorCacheBytes() {
+        return clusterHeapBytes() / PARTS * 8;
+    }
+
     // ---- The heap of each node
 
     /** For the log object that is being uploaded. */

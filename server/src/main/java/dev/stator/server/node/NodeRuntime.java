@@ -3,6 +3,7 @@ package dev.stator.server.node;
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.Envelope;
@@ -482,6 +483,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public StoreReaders readers() {
         return storage.readers();
+    }
+
+    @Override
+    public VectorCache vectors() {
+        return plan.vectors();
     }
 
     @Override

@@ -79,6 +79,7 @@ import dev.stator.server.transport.Transport;
 import dev.stator.server.triggers.Triggers;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
+import dev.stator.storage.store.SharedVectorCache;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -423,7 +424,8 @@ final class NodeProcess implements RunningServer {
                         archive.map(opened -> opened.accessOf(genesis.clusterId())),
                         new JobPorts(own.loads(threads.rpc().next()), buckets),
                         news.throttling(),
-                        own.meter()),
+                        own.meter(),
+                        SharedVectorCache.soft(memory.vectorCacheBytes())),
                 files,
                 transport,
                 threads.ofLoops(),

@@ -1,6 +1,8 @@
 package dev.stator.server.recover;
 
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.operations.api.VectorIndex;
+import dev.stator.core.operations.tables.TableDescriptions;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexStatus;
@@ -53,7 +55,12 @@ final class TableSchemaFile {
             addIndex(index, request.withArray("LocalSecondaryIndexes").addObject(), used);
         }
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-            if (index.state().status() != IndexStatus.DELETING) {
+            if (index.state().status() == IndexStatus.DELETING) {
+                continue;
+            }
+            if (index.vector().isPresent()) {
+                addIndex(index, request.withArray("VectorIndexes").addObject(), used);
+            } else {
                 ObjectNode added = request.withArray("GlobalSecondaryIndexes").addObject();
                 addIndex(index, added, used);
                 addThroughput(table.settings().billing().mode(), index.throughput(), added);
@@ -69,13 +76,29 @@ final class TableSchemaFile {
 
     private static void addIndex(SecondaryIndex index, ObjectNode to, Set<KeyAttribute> used) {
         to.put("IndexName", index.name());
-        addKey(index.keySchema().partitionKey(), index.keySchema().sortKey(), to, used);
+        if (index.vector().isPresent()) {
+            addVectors(TableDescriptions.vectorIndex(index), to);
+            used.addAll(index.definedAttributes());
+        } else {
+            addKey(index.keySchema().partitionKey(), index.keySchema().sortKey(), to, used);
+        }
         IndexProjection projection = index.projection();
         ObjectNode added =
                 to.putObject("Projection").put("ProjectionType", projection.type().name());
         projection
                 .nonKeyAttributes()
                 .forEach(name -> added.withArray("NonKeyAttributes").add(name));
+    }
+
+    private static void addVectors(VectorIndex index, ObjectNode to) {
+        to.putObject("VectorAttribute").put("AttributeName", index.attribute());
+        to.put("Dimensions", index.dimensions()).put("DistanceFunction", index.distance().name());
+        for (VectorIndex.Element element : index.searchSchema()) {
+            to.withArray("SearchSchema")
+                    .addObject()
+                    .put("AttributeName", element.attributeName())
+                    .put("SearchSchemaElementType", element.type().name());
+        }
     }
 
     private static void addKey(

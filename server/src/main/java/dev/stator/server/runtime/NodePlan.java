@@ -2,6 +2,7 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
@@ -11,6 +12,7 @@ import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.memory.MemoryBudget;
+import dev.stator.storage.store.SharedVectorCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +40,8 @@ public record NodePlan(
         Optional<ArchiveAccess> archive,
         JobPorts jobs,
         KnownThrottling throttling,
-        ProcessMeter meter) {
+        ProcessMeter meter,
+        VectorCache vectors) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -67,7 +70,8 @@ public record NodePlan(
                 Optional.empty(),
                 JobPorts.NONE,
                 new KnownThrottling(ThrottlingMode.OFF),
-                new ProcessMeter(List.of(), memory.tableHistoryBytes()));
+                new ProcessMeter(List.of(), memory.tableHistoryBytes()),
+                SharedVectorCache.soft(memory.vectorCacheBytes()));
     }
 
     public ScrubLimits scrub() {

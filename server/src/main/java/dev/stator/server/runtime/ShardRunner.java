@@ -18,9 +18,12 @@ import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
 import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -90,6 +93,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
         /** Where reads of the store are made. */
         StoreReaders readers();
+
+        VectorCache vectors();
 
         /** Where snapshots are read and written, so that no read of a client waits for them. */
         Executor copiers();
@@ -468,10 +473,25 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     /** The first bytes of a key name its table or index. */
     @Override
+    public void readStore(
+            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
+        Read reading = () -> node.readers().deliver(loop, node.store().read(reads), then);
+        node.readers().scan(tableOf(reads.range()), account, () -> read(reading, damaged));
+    }
+
+    @Override
+    public VectorCache vectorCache() {
+        return node.vectors();
+    }
+
+    @Override
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
-        long table = ByteBuffer.wrap(Arrays.copyOf(scan.range().from(), Long.BYTES)).getLong();
         Read reading = () -> node.readers().deliver(loop, scanNow(node.store(), scan), then);
-        node.readers().scan(table, scan.account(), () -> read(reading, damaged));
+        node.readers().scan(tableOf(scan.range()), scan.account(), () -> read(reading, damaged));
+    }
+
+    private static long tableOf(StoreRange range) {
+        return ByteBuffer.wrap(Arrays.copyOf(range.from(), Long.BYTES)).getLong();
     }
 
     /** Returns what the collector may hold now, in bytes of heap. */

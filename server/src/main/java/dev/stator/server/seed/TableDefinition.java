@@ -34,7 +34,7 @@ record TableDefinition(
     private static final Pattern KNOWN =
             Pattern.compile(
                     "Table(Name|Class|ClassSummary|Status|SizeBytes|Arn|Id)|AttributeDefinitions|KeySchema"
-                            + "|(Local|Global)SecondaryIndexes|BillingMode(Summary)?|Tags|ResourcePolicy"
+                            + "|(Local|Global)SecondaryIndexes|BillingMode(Summary)?|Tags|ResourcePolicy|VectorIndexes"
                             + "|(Provisioned|OnDemand|Warm)Throughput|(Stream|SSE|TimeToLive)Specification"
                             + "|DeletionProtectionEnabled|CreationDateTime|ItemCount|LatestStream(Label|Arn)");
 

@@ -24,7 +24,7 @@ final class Template {
             Pattern.compile("AWS::DynamoDB::(Global)?Table|" + SIMPLE_TABLE);
     private static final Pattern OF_TABLE =
             Pattern.compile(
-                    "Table(Name|Class)|AttributeDefinitions|KeySchema|PrimaryKey|BillingMode|Tags"
+                    "Table(Name|Class)|AttributeDefinitions|KeySchema|PrimaryKey|BillingMode|Tags|VectorIndexes"
                             + "|(Local|Global)SecondaryIndexes|(Provisioned|OnDemand|Warm)Throughput"
                             + "|(Stream|SSE|TimeToLive)Specification|DeletionProtectionEnabled");
     private static final Pattern OF_INDEX =
@@ -32,7 +32,8 @@ final class Template {
     private static final Pattern OF_STREAM = Pattern.compile("StreamViewType");
     private static final Pattern NUMBER =
             Pattern.compile(
-                    ".*(Units(PerSecond)?|InSeconds)|BatchSize|MaximumRetryAttempts|ParallelizationFactor");
+                    ".*(Units(PerSecond)?|InSeconds)|Dimensions"
+                            + "|BatchSize|MaximumRetryAttempts|ParallelizationFactor");
     private static final Map<String, String> SIMPLE_TYPES =
             Map.of("String", "S", "Number", "N", "Binary", "B");
 

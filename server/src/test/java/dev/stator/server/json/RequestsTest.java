@@ -406,7 +406,8 @@ class RequestsTest {
                                                 Optional.empty()))),
                         TableOptions.NONE,
                         List.of(),
-                        List.of("GlobalTableWitnessUpdates")));
+                        List.of("GlobalTableWitnessUpdates"),
+                        Optional.empty()));
     }
 
     @Test

@@ -91,6 +91,7 @@ class ResponsesTest {
                 Capacity.of(0.5),
                 Optional.empty(),
                 new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
                 new LinkedHashMap<>());
     }
 
@@ -149,7 +150,8 @@ class ResponsesTest {
                         new Capacity(3, OptionalDouble.empty(), OptionalDouble.of(2.5)),
                         Optional.of(new Capacity(1, OptionalDouble.of(0), OptionalDouble.empty())),
                         map("l", Capacity.of(1)),
-                        map("g", Capacity.of(1)));
+                        map("g", Capacity.of(1)),
+                        new LinkedHashMap<>());
         assertWritten(
                 new PutItemResponse(
                         Optional.of(ITEM),

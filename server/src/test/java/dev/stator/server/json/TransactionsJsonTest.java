@@ -231,6 +231,7 @@ class TransactionsJsonTest {
                         units,
                         Optional.of(units),
                         new LinkedHashMap<>(),
+                        new LinkedHashMap<>(),
                         new LinkedHashMap<>());
         assertThat(
                         JsonCalls.write(

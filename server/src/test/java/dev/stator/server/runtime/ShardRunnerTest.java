@@ -13,6 +13,7 @@ import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -38,6 +39,7 @@ import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.SharedVectorCache;
 import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalOptions;
 import java.io.IOException;
@@ -133,6 +135,11 @@ class ShardRunnerTest {
         @Override
         public ChangeLog changes() {
             return changes;
+        }
+
+        @Override
+        public VectorCache vectors() {
+            return SharedVectorCache.soft(0);
         }
 
         @Override

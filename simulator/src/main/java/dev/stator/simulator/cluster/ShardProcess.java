@@ -16,9 +16,11 @@ import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -39,6 +41,7 @@ import dev.stator.simulator.plant.ShardPlant;
 import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.CorruptStoreException;
+import dev.stator.storage.store.SharedVectorCache;
 import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
@@ -80,6 +83,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private boolean flushPlanned;
     private boolean stopping;
     private boolean handedOver;
+    private final VectorCache vectors = SharedVectorCache.deterministic(1 << 20, () -> 0);
     private long readsBegun;
     private long lastReadEnded;
     private int openViews;
@@ -538,6 +542,17 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         Supplier<byte @Nullable []> other = plant.reading(key);
         this.<byte @Nullable []>read(
                 other != null ? other::get : () -> process.store().get(key), then, damaged);
+    }
+
+    @Override
+    public void readStore(
+            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
+        read(() -> process.store().read(reads), _ -> then.run(), damaged);
+    }
+
+    @Override
+    public VectorCache vectorCache() {
+        return vectors;
     }
 
     @Override

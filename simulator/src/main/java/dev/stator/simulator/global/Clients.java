@@ -319,6 +319,7 @@ final class Clients {
                 Optional.empty(),
                 options,
                 replicas,
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 }

@@ -291,7 +291,8 @@ public final class IndexClient {
                         List.of(new GlobalSecondaryIndexUpdate(create, Optional.empty(), delete))),
                 TableOptions.NONE,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     // ---- At the end

@@ -121,7 +121,8 @@ public final class TableCreation {
                 Optional.empty(),
                 options,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private static CreateTableRequest.Builder builder(

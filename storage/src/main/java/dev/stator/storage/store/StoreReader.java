@@ -1,5 +1,6 @@
 package dev.stator.storage.store;
 
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreRange;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,4 +22,18 @@ public interface StoreReader {
 
     /** Visits the items of a range from its end back. */
     void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException;
+
+    /** Makes the reads, and returns the bytes of heap that their result holds. */
+    default long read(ChainedReads reads) throws IOException {
+        for (StoreRange range = reads.nextScan(); range != null; range = reads.nextScan()) {
+            scan(range, reads::scanned);
+        }
+        for (byte[] key = reads.nextGet(); key != null; key = reads.nextGet()) {
+            byte[] value = get(key);
+            if (value != null) {
+                reads.got(key, value);
+            }
+        }
+        return reads.finish();
+    }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Creates a table as the {@code schema.json} of a recovered folder defines it.
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class DumpedTable {
     private static final long POLL_MILLIS = 200;
     private static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
+    private static final String VECTOR_INDEXES = "VectorIndexes";
     private static final String DEFINITIONS = "AttributeDefinitions";
     private static final String PROVISIONED = "PROVISIONED";
 
@@ -84,8 +86,10 @@ final class DumpedTable {
     private AttributeValue definitionsOf(List<AttributeValue> keyed) {
         Set<String> names = new HashSet<>();
         for (AttributeValue each : keyed) {
-            Documents.elements(each, "KeySchema")
-                    .forEach(it -> names.add(Documents.text(it, "AttributeName")));
+            for (String schema : List.of("KeySchema", "SearchSchema")) {
+                Documents.elements(each, schema)
+                        .forEach(it -> names.add(Documents.text(it, "AttributeName")));
+            }
         }
         return new AttributeValue.L(
                 Documents.elements(wanted, DEFINITIONS).stream()
@@ -124,8 +128,11 @@ final class DumpedTable {
                                             .text()
                                             .equals(PROVISIONED)));
         }
-        List<Step> indexes =
-                Documents.elements(wanted, GLOBAL_INDEXES).stream().map(this::stepOfIndex).toList();
+        List<Step> indexes = new ArrayList<>();
+        for (String kind : List.of(GLOBAL_INDEXES, VECTOR_INDEXES)) {
+            Documents.elements(wanted, kind)
+                    .forEach(index -> indexes.add(stepOfIndex(kind, index)));
+        }
         steps.addAll(indexes);
         for (String member :
                 List.of("OnDemandThroughput", "StreamSpecification", "DeletionProtectionEnabled")) {
@@ -147,18 +154,18 @@ final class DumpedTable {
         return steps;
     }
 
-    private Step stepOfIndex(AttributeValue index) {
+    private Step stepOfIndex(String kind, AttributeValue index) {
         String indexName = Documents.text(index, "IndexName");
         AttributesBuilder request = members();
         request.put(DEFINITIONS, definitionsOf(List.of(index)));
         request.put(
-                "GlobalSecondaryIndexUpdates",
+                kind.equals(VECTOR_INDEXES) ? "VectorIndexUpdates" : "GlobalSecondaryIndexUpdates",
                 new AttributeValue.L(List.of(AttributeValue.M.of(Map.of("Create", index)))));
         return new Step(
                 "index " + Shown.text(indexName),
                 "UpdateTable",
                 request,
-                table -> table.member(GLOBAL_INDEXES).texts("/IndexName").contains(indexName));
+                table -> table.member(kind).texts("/IndexName").contains(indexName));
     }
 
     private Step repeatable(String member, String operation) {
@@ -208,7 +215,8 @@ final class DumpedTable {
             Json table = TableKeys.describe(name, client);
             client.succeeded();
             if (table.member("TableStatus").text().equals("ACTIVE")
-                    && table.member(GLOBAL_INDEXES).texts("/IndexStatus").stream()
+                    && Stream.of(GLOBAL_INDEXES, VECTOR_INDEXES)
+                            .flatMap(kind -> table.member(kind).texts("/IndexStatus").stream())
                             .allMatch("ACTIVE"::equals)) {
                 return table;
             }

@@ -77,7 +77,7 @@ final class CreateTask extends TableTask {
         if (tooMany.isPresent()) {
             return tooMany;
         }
-        int level = wanted.settings().levelToCreate();
+        int level = wanted.levelToCreate();
         if (records().level() < level) {
             return Optional.of(FeatureLevel.notYet(level));
         }

@@ -122,8 +122,7 @@ final class UpdateTask extends TableTask {
                     TableChanges.withStatesOf(before, after);
             case TableChange.Capacity _,
                     TableChange.IndexLimits _,
-                    TableChange.AddIndex _,
-                    TableChange.DropIndex _,
+                    TableChange.IndexChange _,
                     TableChange.IndexAndMore _,
                     TableChange.EncryptionKey _,
                     TableChange.StreamSetting _,
@@ -178,8 +177,7 @@ final class UpdateTask extends TableTask {
                     capacity.mode().isPresent() || capacity.throughput().isPresent();
             case TableChange.StorageClass _,
                     TableChange.StreamSetting _,
-                    TableChange.AddIndex _,
-                    TableChange.DropIndex _,
+                    TableChange.IndexChange _,
                     TableChange.IndexAndMore _ ->
                     true;
             case TableChange.Warmth _,

@@ -5,9 +5,11 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.TableId;
@@ -64,6 +66,11 @@ public interface ShardPort {
 
     /** Reads one value of the store. The completion gets null if there is none. */
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
+
+    /** Makes the reads where {@link #scanStore} scans. */
+    void readStore(ChainedReads reads, long account, Runnable then, Consumer<String> damaged);
+
+    VectorCache vectorCache();
 
     /**
      * Reads values in key order; the collector is used by one other thread until one of the

@@ -17,9 +17,11 @@ import dev.stator.core.partition.PartitionHost.ScanEnd;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
 import dev.stator.core.routing.Caller;
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
@@ -506,6 +508,24 @@ public final class ReplicaStorage implements PartitionHost {
                             damaged(detail);
                             damaged.run();
                         });
+    }
+
+    @Override
+    public void read(ChainedReads reads, long account, Runnable then, Runnable damaged) {
+        shard.port()
+                .readStore(
+                        reads,
+                        account,
+                        then,
+                        detail -> {
+                            damaged(detail);
+                            damaged.run();
+                        });
+    }
+
+    @Override
+    public VectorCache vectorCache() {
+        return shard.port().vectorCache();
     }
 
     @Override

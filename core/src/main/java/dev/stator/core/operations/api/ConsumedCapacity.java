@@ -12,13 +12,15 @@ import java.util.SequencedMap;
  * @param table absent unless asked for by index
  * @param localSecondaryIndexes by index name, those that consumed something; empty unless asked for
  * @param globalSecondaryIndexes likewise
+ * @param vectorWriteBytes likewise
  */
 public record ConsumedCapacity(
         String tableName,
         Capacity total,
         Optional<Capacity> table,
         SequencedMap<String, Capacity> localSecondaryIndexes,
-        SequencedMap<String, Capacity> globalSecondaryIndexes) {
+        SequencedMap<String, Capacity> globalSecondaryIndexes,
+        SequencedMap<String, Long> vectorWriteBytes) {
     public ConsumedCapacity {
         localSecondaryIndexes = Collections.unmodifiableSequencedMap(localSecondaryIndexes);
         globalSecondaryIndexes = Collections.unmodifiableSequencedMap(globalSecondaryIndexes);

@@ -164,7 +164,7 @@ public enum Operation {
             dynamodb("UpdateKinesisStreamingDestination"),
             WRITE,
             NONE),
-    SEARCH_VECTORS("SearchVectors", CLIENTS, dynamodb("SearchVectors"), READ, NONE),
+    SEARCH_VECTORS("SearchVectors", CLIENTS, dynamodb("SearchVectors"), READ, ITEMS),
     START_BULK_PUT_ITEMS("StartBulkPutItems", CLIENTS, dynamodb("BulkPutItems"), WRITE, NONE),
     DESCRIBE_BULK_OPERATION(
             "DescribeBulkOperation", CLIENTS, dynamodb("DescribeBulkOperation"), READ, NONE),

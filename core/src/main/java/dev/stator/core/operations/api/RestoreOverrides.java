@@ -15,11 +15,13 @@ public record RestoreOverrides(
         ThroughputSettings throughput,
         Optional<List<LocalSecondaryIndex>> localIndexes,
         Optional<List<GlobalSecondaryIndex>> globalIndexes,
+        Optional<List<VectorIndex>> vectorIndexes,
         Optional<SseSpecification> sse) {
     public static final RestoreOverrides NONE =
             new RestoreOverrides(
                     Optional.empty(),
                     ThroughputSettings.NONE,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());

@@ -26,6 +26,7 @@ public record TableDescription(
         Optional<BillingModeSummary> billingModeSummary,
         List<LocalSecondaryIndexDescription> localSecondaryIndexes,
         List<GlobalSecondaryIndexDescription> globalSecondaryIndexes,
+        List<VectorIndex.Description> vectorIndexes,
         Optional<StreamSpecification> streamSpecification,
         Optional<String> latestStreamLabel,
         Optional<String> latestStreamArn,
@@ -57,6 +58,7 @@ public record TableDescription(
         private Optional<BillingModeSummary> billingModeSummary = Optional.empty();
         private List<LocalSecondaryIndexDescription> localSecondaryIndexes = List.of();
         private List<GlobalSecondaryIndexDescription> globalSecondaryIndexes = List.of();
+        private List<VectorIndex.Description> vectorIndexes = List.of();
         private Optional<StreamSpecification> streamSpecification = Optional.empty();
         private Optional<String> latestStreamLabel = Optional.empty();
         private Optional<String> latestStreamArn = Optional.empty();
@@ -127,6 +129,11 @@ public record TableDescription(
             return this;
         }
 
+        public Builder vectorIndexes(List<VectorIndex.Description> value) {
+            vectorIndexes = value;
+            return this;
+        }
+
         public Builder streamSpecification(StreamSpecification value) {
             streamSpecification = Optional.of(value);
             return this;
@@ -188,6 +195,7 @@ public record TableDescription(
                     billingModeSummary,
                     localSecondaryIndexes,
                     globalSecondaryIndexes,
+                    vectorIndexes,
                     streamSpecification,
                     latestStreamLabel,
                     latestStreamArn,

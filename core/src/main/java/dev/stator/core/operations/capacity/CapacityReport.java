@@ -27,6 +27,8 @@ public final class CapacityReport {
             if (index.isLocal()) {
                 tableUnits -= index.units();
                 consumed = consumed.plusLocalIndex(index.name(), write(index.units()));
+            } else if (index.isOfVectors()) {
+                consumed = consumed.plusVectorIndex(index.name(), index.vectorBytes());
             } else {
                 consumed = consumed.plusGlobalIndex(index.name(), write(index.units()));
             }
@@ -89,6 +91,7 @@ public final class CapacityReport {
                 form.of(consumed.total()),
                 Optional.empty(),
                 new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
                 new LinkedHashMap<>());
     }
 
@@ -99,7 +102,8 @@ public final class CapacityReport {
                 form.of(consumed.total()),
                 Optional.of(form.of(consumed.table())),
                 units(consumed.localIndexes(), form),
-                units(consumed.globalIndexes(), form));
+                units(consumed.globalIndexes(), form),
+                consumed.vectorWriteBytes());
     }
 
     private static SequencedMap<String, Capacity> units(

@@ -38,6 +38,7 @@ public final class IndexKeyRules {
      */
     public static void checkItem(TableDescriptor table, Item item) {
         for (SecondaryIndex index : byName(table)) {
+            index.vector().ifPresent(vector -> vector.check(index.name(), Item.EMPTY, item));
             for (KeyAttribute attribute : index.keySchema().attributes()) {
                 AttributeValue value = item.get(attribute.name());
                 if (value != null) {
@@ -159,6 +160,9 @@ public final class IndexKeyRules {
     /** Checks what can be told of an update without the item. */
     public static void checkUpdate(TableDescriptor table, UpdateExpression update) {
         for (SecondaryIndex index : byName(table)) {
+            if (index.vector().isPresent()) {
+                continue; // The leader checks the updated item, and has other messages.
+            }
             for (KeyAttribute attribute : index.keySchema().attributes()) {
                 checkUpdate(index, attribute, update);
             }

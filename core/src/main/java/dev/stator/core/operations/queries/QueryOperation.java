@@ -1,5 +1,6 @@
 package dev.stator.core.operations.queries;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.QueryKeyCondition;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.RangeRead;
@@ -110,7 +111,7 @@ public final class QueryOperation implements ItemAccess.Source {
     }
 
     private void query(TableDescriptor table) {
-        ReadTarget target = ReadTarget.of(table, read);
+        ReadTarget target = ReadTarget.of(table, read, Operation.QUERY);
         Optional<Item> startKey = read.exclusiveStartKey();
         startKey.ifPresent(key -> {
             StartKeys.checkSize(target, key);

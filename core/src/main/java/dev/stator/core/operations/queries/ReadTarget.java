@@ -1,5 +1,6 @@
 package dev.stator.core.operations.queries;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.Select;
 import dev.stator.core.operations.context.Refusal;
@@ -44,7 +45,7 @@ public final class ReadTarget {
     }
 
     /** Finds the index that a read names, if it names one. */
-    public static ReadTarget of(TableDescriptor table, RangeRead read) {
+    public static ReadTarget of(TableDescriptor table, RangeRead read, Operation operation) {
         if (read.indexName().isEmpty()) {
             return new ReadTarget(table, Optional.empty());
         }
@@ -53,6 +54,12 @@ public final class ReadTarget {
                 table.schema()
                         .index(name)
                         .orElseThrow(() -> ApiException.validation(Messages.noSuchIndex(name)));
+        if (index.vector().isPresent()) {
+            throw ApiException.validation(
+                    operation == Operation.QUERY
+                            ? "Query operation not supported on this index type."
+                            : "Scan operation not supported on this index type");
+        }
         if (index instanceof SecondaryIndex.Global global) {
             if (read.consistentRead()) {
                 throw ApiException.validation(Messages.NO_STRONG_READS_OF_GLOBAL_INDEX);

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.queries;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.capacity.CapacityReport;
@@ -94,7 +95,7 @@ public final class ScanOperation implements ItemAccess.Source {
     }
 
     private void scan(TableDescriptor table) {
-        ReadTarget target = ReadTarget.of(table, read);
+        ReadTarget target = ReadTarget.of(table, read, Operation.SCAN);
         KeyRange range =
                 request.segment().isPresent()
                         ? KeyRange.segment(

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.statements;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.capacity.CapacityReport;
@@ -112,7 +113,7 @@ final class SelectStatement {
                         "Strongly consistent read is not supported on Global Secondary Indexes");
             }
         }
-        return ReadTarget.of(table, read);
+        return ReadTarget.of(table, read, Operation.EXECUTE_STATEMENT);
     }
 
     /** The one item that is read, where the clause says no more than its key. */

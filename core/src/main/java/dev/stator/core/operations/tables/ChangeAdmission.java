@@ -58,14 +58,10 @@ final class ChangeAdmission {
                 checkQuiet(Optional.empty());
                 checkNoIndexUpdates();
             }
-            case TableChange.AddIndex(SecondaryIndex.Global index, var _) -> {
-                checkOnlineIndexes(index.name(), false);
-                checkOnlineChange();
-            }
-            case TableChange.DropIndex(String indexName) -> {
-                checkOnlineIndexes(indexName, true);
-                checkOnlineChange();
-            }
+            case TableChange.AddIndex(var index, var _) -> checkOnlineChange(index.name(), false);
+            case TableChange.AddVectorIndex add -> checkOnlineChange(add.indexName(), false);
+            case TableChange.DropIndex(String name) -> checkOnlineChange(name, true);
+            case TableChange.DropVectorIndex(String name) -> checkOnlineChange(name, true);
             case TableChange.IndexAndMore(var index, var more) -> {
                 check(index);
                 check(more);
@@ -100,7 +96,8 @@ final class ChangeAdmission {
         }
     }
 
-    private void checkOnlineChange() {
+    private void checkOnlineChange(String indexName, boolean drops) {
+        checkOnlineIndexes(indexName, drops);
         checkQuiet(
                 Optional.of(
                         "Can't create or delete indexes while table IOPS are being updated. Table: "

@@ -8,6 +8,7 @@ import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
@@ -18,6 +19,7 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
+import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -46,6 +48,7 @@ public final class CreateTableOperation {
     private final List<KeySchemaElement> keySchema;
     private final List<LocalSecondaryIndex> localIndexes;
     private final List<GlobalSecondaryIndex> globalIndexes;
+    private final List<VectorIndex> vectorIndexes;
 
     private CreateTableOperation(CreateTableRequest request, OperationContext context) {
         this.request = request;
@@ -55,6 +58,7 @@ public final class CreateTableOperation {
         keySchema = request.keySchema().orElse(List.of());
         localIndexes = request.localSecondaryIndexes().orElse(List.of());
         globalIndexes = request.globalSecondaryIndexes().orElse(List.of());
+        vectorIndexes = request.vectorIndexes().orElse(List.of());
     }
 
     public static void start(CreateTableRequest request, OperationContext context) {
@@ -139,7 +143,10 @@ public final class CreateTableOperation {
         IndexRules indexes = new IndexRules(keys, keySchema, mode);
         indexes.checkLocal(localIndexes);
         indexes.checkGlobal(globalIndexes);
-        keys.checkAllUsed(!localIndexes.isEmpty() || !globalIndexes.isEmpty());
+        request.vectorIndexes().ifPresent(list -> IndexRules.checkNotEmpty(list, "VectorIndexes"));
+        indexes.checkVector(vectorIndexes);
+        keys.checkAllUsed(
+                !localIndexes.isEmpty() || !globalIndexes.isEmpty() || !vectorIndexes.isEmpty());
     }
 
     private void checkOptions() {
@@ -176,7 +183,9 @@ public final class CreateTableOperation {
                             ThroughputRules.ofNewIndex(
                                     mode, index.indexName(), index.throughput())));
         }
-        return new TableSchema(TableConversion.keySchema(keySchema, types), types, local, global);
+        KeySchema key = TableConversion.keySchema(keySchema, types);
+        vectorIndexes.forEach(index -> global.add(TableConversion.vectorIndex(index, key, types)));
+        return VectorIndexRules.checked(new TableSchema(key, types, local, global), mode);
     }
 
     private TableSettings settings(Throughput throughput, SequencedMap<String, String> tags) {

@@ -10,6 +10,7 @@ import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.model.table.BillingMode;
 import java.util.List;
@@ -28,6 +29,7 @@ public record CreateTableRequest(
         Optional<List<KeySchemaElement>> keySchema,
         Optional<List<LocalSecondaryIndex>> localSecondaryIndexes,
         Optional<List<GlobalSecondaryIndex>> globalSecondaryIndexes,
+        Optional<List<VectorIndex>> vectorIndexes,
         Optional<BillingMode> billingMode,
         ThroughputSettings throughput,
         TableOptions options,
@@ -61,6 +63,7 @@ public record CreateTableRequest(
         private Optional<List<KeySchemaElement>> keySchema = Optional.empty();
         private Optional<List<LocalSecondaryIndex>> localSecondaryIndexes = Optional.empty();
         private Optional<List<GlobalSecondaryIndex>> globalSecondaryIndexes = Optional.empty();
+        private Optional<List<VectorIndex>> vectorIndexes = Optional.empty();
         private Optional<BillingMode> billingMode = Optional.empty();
         private ThroughputSettings throughput = ThroughputSettings.NONE;
         private TableOptions options = TableOptions.NONE;
@@ -89,6 +92,11 @@ public record CreateTableRequest(
 
         public Builder globalSecondaryIndexes(List<GlobalSecondaryIndex> value) {
             globalSecondaryIndexes = Optional.of(value);
+            return this;
+        }
+
+        public Builder vectorIndexes(List<VectorIndex> value) {
+            vectorIndexes = Optional.of(value);
             return this;
         }
 
@@ -129,6 +137,7 @@ public record CreateTableRequest(
                     keySchema,
                     localSecondaryIndexes,
                     globalSecondaryIndexes,
+                    vectorIndexes,
                     billingMode,
                     throughput,
                     options,

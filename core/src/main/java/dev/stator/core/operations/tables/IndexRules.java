@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -95,6 +96,15 @@ final class IndexRules {
             throw Refusal.invalid(
                     "GlobalSecondaryIndex count exceeds the per-table limit of "
                             + MAX_GLOBAL_INDEXES);
+        }
+    }
+
+    /** Checks what vector indexes have in common with others; see {@link VectorIndexRules}. */
+    void checkVector(List<VectorIndex> indexes) {
+        for (VectorIndex index : indexes) {
+            checkProjection(index.projection());
+            checkName(index.indexName());
+            index.searchSchema().forEach(element -> keys.use(element.attributeName()));
         }
     }
 

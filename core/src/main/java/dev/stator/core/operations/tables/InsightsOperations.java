@@ -85,7 +85,7 @@ public final class InsightsOperations {
     /** Returns the name if it is that of the table itself or of a global index. */
     private static String checked(TableDescriptor table, String indexName) {
         boolean isThere =
-                table.schema().globalIndexes().stream()
+                table.schema().globalSecondaryIndexes().stream()
                         .anyMatch(index -> index.name().equals(indexName));
         if (!isThere && !indexName.equals(Insights.OF_TABLE)) {
             throw notFound(table, indexName);

@@ -74,6 +74,10 @@ final class KeySchemaRules {
         }
     }
 
+    void use(String attribute) {
+        used.add(attribute);
+    }
+
     /** Checks that no attribute is defined in vain, after all schemas have been checked. */
     void checkAllUsed(boolean hasIndexes) {
         if (used.containsAll(defined)) {

@@ -2,8 +2,10 @@ package dev.stator.core.operations.tables;
 
 import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableSchema;
 import java.util.ArrayList;
@@ -14,17 +16,30 @@ final class KeyTypes {
     private KeyTypes() {}
 
     /** Refuses the key of a new index where the table, or another index, has it as another type. */
-    static void check(TableSchema table, IndexKeySchema wanted) {
+    static void check(TableSchema table, SecondaryIndex index) {
+        IndexKeySchema wanted = index.keySchema();
         for (IndexKeySchema existing : keys(table)) {
             if (differ(existing, wanted)) {
-                throw Refusal.invalid(
-                        "Attributes cannot be redefined. Please check that your attribute has the"
-                                + " same type as previously defined. Existing schema: "
-                                + describe(existing)
-                                + " New schema: "
-                                + describe(wanted));
+                throw redefined(describe(existing), describe(wanted));
             }
         }
+        for (KeyAttribute attribute : index.definedAttributes()) {
+            ScalarType type =
+                    table.attributeDefinitions().getOrDefault(attribute.name(), attribute.type());
+            if (type != attribute.type()) {
+                throw redefined(
+                        attribute.name() + ":" + type, attribute.name() + ":" + attribute.type());
+            }
+        }
+    }
+
+    private static ApiException redefined(String existing, String wanted) {
+        return Refusal.invalid(
+                "Attributes cannot be redefined. Please check that your attribute has the"
+                        + " same type as previously defined. Existing schema: "
+                        + existing
+                        + " New schema: "
+                        + wanted);
     }
 
     private static List<IndexKeySchema> keys(TableSchema table) {

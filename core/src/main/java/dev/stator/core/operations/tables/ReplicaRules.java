@@ -14,7 +14,6 @@ import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ReplicaOverrides;
-import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.function.Consumer;
@@ -189,7 +188,8 @@ public final class ReplicaRules {
             TableDescriptor table, String name, ReplicaOverrides.Reads reads) {
         boolean isOfTable = name.equals(ReplicaOverrides.OF_TABLE);
         if (!isOfTable
-                && !(table.schema().index(name).orElse(null) instanceof SecondaryIndex.Global)) {
+                && table.schema().globalSecondaryIndexes().stream()
+                        .noneMatch(index -> index.name().equals(name))) {
             throw Refusal.invalid("The table has no global secondary index " + name);
         }
         BillingMode mode = table.settings().billing().mode();

@@ -8,6 +8,7 @@ import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiError;
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,12 +90,11 @@ public final class RestoredTables {
         TableSettings old = source.settings();
         TableSettings.Stream stream = old.stream();
         List<SecondaryIndex.Global> indexes =
-                new RestoredTables(source, RestoreOverrides.NONE)
-                        .globalOfSource().stream()
-                                .map(index ->
-                                        index.withState(SecondaryIndex.State.ACTIVE)
-                                                .withPlacement(SecondaryIndex.Placement.NONE))
-                                .toList();
+                kept(source.schema().globalIndexes()).stream()
+                        .map(index ->
+                                index.withState(SecondaryIndex.State.ACTIVE)
+                                        .withPlacement(SecondaryIndex.Placement.NONE))
+                        .toList();
         return new TableDescriptor(
                 new TableIdentity(source.accountId(), source.name(), TableId.NONE, nowMillis),
                 TableStatus.CREATING,
@@ -191,7 +192,17 @@ public final class RestoredTables {
                                         .toList());
         checkCount("LocalSecondaryIndexes", local.size(), IndexRules.MAX_LOCAL_INDEXES);
         checkCount("GlobalSecondaryIndexes", global.size(), IndexRules.MAX_GLOBAL_INDEXES);
-        return schemaOf(source, local, global);
+        List<SecondaryIndex.Global> vector =
+                overrides
+                        .vectorIndexes()
+                        .map(asked -> asked.stream().map(this::vector).toList())
+                        .orElseGet(() ->
+                                kept(source.schema().vectorIndexes()).stream()
+                                        .map(index -> vector(index, index.name()))
+                                        .toList());
+        return VectorIndexRules.checked(
+                schemaOf(source, local, Stream.concat(global.stream(), vector.stream()).toList()),
+                mode);
     }
 
     /** Returns the source's schema with these indexes, and the attributes that they need. */
@@ -205,7 +216,7 @@ public final class RestoredTables {
             if (!names.add(index.name())) {
                 throw Refusal.invalid("Duplicate index name: " + index.name());
             }
-            index.keySchema().attributes().forEach(attribute -> keys.add(attribute.name()));
+            index.definedAttributes().forEach(attribute -> keys.add(attribute.name()));
         }
         SequencedMap<String, ScalarType> definitions =
                 new LinkedHashMap<>(source.schema().attributeDefinitions());
@@ -220,9 +231,36 @@ public final class RestoredTables {
     }
 
     private List<SecondaryIndex.Global> globalOfSource() {
-        return source.schema().globalIndexes().stream()
+        return kept(source.schema().globalSecondaryIndexes());
+    }
+
+    private static List<SecondaryIndex.Global> kept(List<SecondaryIndex.Global> indexes) {
+        return indexes.stream()
                 .filter(index -> index.state().status() != IndexStatus.DELETING)
                 .toList();
+    }
+
+    private SecondaryIndex.Global vector(VectorIndex asked) {
+        SecondaryIndex.Global match =
+                match(
+                        kept(source.schema().vectorIndexes()),
+                        asked.indexName(),
+                        index -> hasVectors(TableDescriptions.vectorIndex(index), asked),
+                        asked.projection());
+        return vector(match, asked.indexName());
+    }
+
+    private SecondaryIndex.Global vector(SecondaryIndex.Global match, String name) {
+        return SecondaryIndex.Global.ofVectors(
+                name, source.key(), match.projection(), match.vector().orElseThrow());
+    }
+
+    private static boolean hasVectors(VectorIndex index, VectorIndex asked) {
+        return index.attribute().equals(asked.attribute())
+                && index.dimensions() == asked.dimensions()
+                && index.distance() == asked.distance()
+                && index.searchSchema().size() == asked.searchSchema().size()
+                && asked.searchSchema().containsAll(index.searchSchema());
     }
 
     private SecondaryIndex.Local local(LocalSecondaryIndex asked) {
@@ -230,14 +268,18 @@ public final class RestoredTables {
                 match(
                         source.schema().localIndexes(),
                         asked.indexName(),
-                        asked.keySchema(),
+                        index -> hasKeys(index, asked.keySchema()),
                         asked.projection());
         return new SecondaryIndex.Local(asked.indexName(), match.keySchema(), match.projection());
     }
 
     private SecondaryIndex.Global global(GlobalSecondaryIndex asked) {
         return global(
-                match(globalOfSource(), asked.indexName(), asked.keySchema(), asked.projection()),
+                match(
+                        globalOfSource(),
+                        asked.indexName(),
+                        index -> hasKeys(index, asked.keySchema()),
+                        asked.projection()),
                 asked.indexName(),
                 asked.throughput());
     }
@@ -257,10 +299,10 @@ public final class RestoredTables {
      * same name.
      */
     private static <I extends SecondaryIndex> I match(
-            List<I> indexes, String name, List<KeySchemaElement> keys, IndexProjection projection) {
+            List<I> indexes, String name, Predicate<I> hasKeys, IndexProjection projection) {
         List<I> matches =
                 indexes.stream()
-                        .filter(index -> hasKeys(index, keys) && projects(index, projection))
+                        .filter(index -> hasKeys.test(index) && projects(index, projection))
                         .toList();
         if (matches.isEmpty()) {
             throw Refusal.invalid(

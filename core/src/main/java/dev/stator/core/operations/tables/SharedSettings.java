@@ -93,7 +93,11 @@ public final class SharedSettings {
     private TableDescriptor next() {
         Optional<SecondaryIndex.Global> surplus = surplusIndex();
         if (surplus.isPresent()) {
-            return changed(new TableChange.DropIndex(surplus.get().name()));
+            String name = surplus.get().name();
+            return changed(
+                    surplus.get().vector().isPresent()
+                            ? new TableChange.DropVectorIndex(name)
+                            : new TableChange.DropIndex(name));
         }
         TableDescriptor copied = copied();
         if (copied.equals(table)) {
@@ -130,6 +134,10 @@ public final class SharedSettings {
     }
 
     private TableChange.IndexChange addition(SecondaryIndex.Global index) {
+        if (index.vector().isPresent()) {
+            return new TableChange.AddVectorIndex(
+                    index.name(), index.projection(), index.vector().get());
+        }
         return new TableChange.AddIndex(
                 index.withThroughput(
                         throughput(index.name(), index.throughput(), index.throughput())),
@@ -159,6 +167,7 @@ public final class SharedSettings {
                 .filter(index ->
                         index.name().equals(wanted.name())
                                 && index.keySchema().equals(wanted.keySchema())
+                                && index.vector().equals(wanted.vector())
                                 && index.projection().equals(wanted.projection()))
                 .findFirst();
     }

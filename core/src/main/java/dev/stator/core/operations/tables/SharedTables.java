@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
@@ -20,6 +21,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
 import dev.stator.model.table.ThroughputChanges;
+import dev.stator.model.table.VectorSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -149,7 +151,7 @@ public final class SharedTables {
                             && index.projection().nonKeyAttributes().stream()
                                     .allMatch(SharedTables::isName),
                     "its indexes");
-            attributes.addAll(index.keySchema().attributes());
+            attributes.addAll(index.definedAttributes());
         }
         for (KeyAttribute attribute : attributes) {
             require(
@@ -163,7 +165,19 @@ public final class SharedTables {
         keys.checkTable(key);
         IndexRules rules = new IndexRules(keys, key, table.settings().billing().mode());
         rules.checkLocal(schema.localIndexes().stream().map(SharedTables::asked).toList());
-        rules.checkGlobal(schema.globalIndexes().stream().map(SharedTables::asked).toList());
+        rules.checkGlobal(
+                schema.globalSecondaryIndexes().stream().map(SharedTables::asked).toList());
+        for (SecondaryIndex.Global index : schema.vectorIndexes()) {
+            VectorIndex asked = TableDescriptions.vectorIndex(index);
+            rules.checkVector(List.of(asked));
+            VectorSchema vector = VectorIndexRules.schemaOf(asked, schema.attributeDefinitions());
+            require(
+                    isName(vector.attribute())
+                            && index.keySchema().equals(vector.indexKey(table.key()))
+                            && asked(index.throughput()).equals(ThroughputSettings.NONE),
+                    "its indexes");
+        }
+        VectorIndexRules.checked(schema, table.settings().billing().mode());
     }
 
     private static LocalSecondaryIndex asked(SecondaryIndex.Local index) {

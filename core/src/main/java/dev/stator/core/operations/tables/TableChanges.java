@@ -94,8 +94,11 @@ public final class TableChanges {
                             SecondaryIndex.Global index,
                             SequencedMap<String, ScalarType> definitions) ->
                     table.withSchema(withIndex(index, definitions));
+            case TableChange.AddVectorIndex add -> table.withSchema(withVectorIndex(add));
+            case TableChange.DropVectorIndex(String indexName) ->
+                    table.withSchema(withoutIndex(indexName, true));
             case TableChange.DropIndex(String indexName) ->
-                    table.withSchema(withoutIndex(indexName))
+                    table.withSchema(withoutIndex(indexName, false))
                             .withSettings(settings.withInsights(indexName, null));
             case TableChange.InsightsSetting insights ->
                     InsightsOperations.changed(table, insights, nowMillis);
@@ -248,6 +251,11 @@ public final class TableChanges {
         TableSettings.Billing billing = table.settings().billing();
         BillingMode mode = change.mode().orElse(billing.mode());
         boolean modeChanges = mode != billing.mode();
+        if (mode == BillingMode.PROVISIONED
+                && modeChanges
+                && !table.schema().vectorIndexes().isEmpty()) {
+            throw Refusal.invalid("Tables with vector indexes must be in PAY_PER_REQUEST mode");
+        }
         if (mode == BillingMode.PAY_PER_REQUEST && change.throughput().isPresent()) {
             throw ThroughputRules.capacityUnitsOnDemand();
         }
@@ -353,7 +361,7 @@ public final class TableChanges {
         if (index.isEmpty()) {
             throw noSuchIndex(indexName);
         }
-        if (index.get() instanceof SecondaryIndex.Local) {
+        if (index.get() instanceof SecondaryIndex.Local || index.get().vector().isPresent()) {
             throw ApiException.validation(
                     "Cannot update an index that is not a GlobalSecondaryIndex: " + indexName);
         }
@@ -484,20 +492,33 @@ public final class TableChanges {
                                     + " index: "
                                     + index.name());
         }
-        KeyTypes.check(schema, index.keySchema());
+        KeyTypes.check(schema, index);
         List<SecondaryIndex.Global> indexes = new ArrayList<>(schema.globalIndexes());
         indexes.add(index.withState(new SecondaryIndex.State(IndexStatus.CREATING, false)));
         SequencedMap<String, ScalarType> definitions =
                 new LinkedHashMap<>(schema.attributeDefinitions());
         added.forEach(definitions::putIfAbsent);
-        return pruned(
-                new TableSchema(schema.key(), definitions, schema.localIndexes(), indexes),
-                indexes);
+        TableSchema widened =
+                new TableSchema(schema.key(), definitions, schema.localIndexes(), indexes);
+        return VectorIndexRules.checked(
+                pruned(widened, indexes), table.settings().billing().mode());
     }
 
-    private TableSchema withoutIndex(String indexName) {
+    private TableSchema withVectorIndex(TableChange.AddVectorIndex add) {
+        if (table.settings().billing().mode() != BillingMode.PAY_PER_REQUEST) {
+            throw VectorIndexRules.onDemandOnly();
+        }
+        SequencedMap<String, ScalarType> definitions = new LinkedHashMap<>();
+        add.vector().searchAttributes().forEach(each -> definitions.put(each.name(), each.type()));
+        return withIndex(
+                SecondaryIndex.Global.ofVectors(
+                        add.indexName(), table.key(), add.projection(), add.vector()),
+                definitions);
+    }
+
+    private TableSchema withoutIndex(String indexName, boolean isOfVectors) {
         Optional<SecondaryIndex> found = table.schema().index(indexName);
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().vector().isPresent() != isOfVectors) {
             throw noSuchIndex(indexName);
         }
         if (found.get() instanceof SecondaryIndex.Local) {
@@ -530,20 +551,20 @@ public final class TableChanges {
                 schema.key(), schema.attributeDefinitions(), schema.localIndexes(), indexes);
     }
 
-    /** Keeps the definitions of attributes that are keys of something. */
+    /** Keeps the definitions of attributes that the table or an index uses. */
     private static TableSchema pruned(TableSchema schema, List<SecondaryIndex.Global> indexes) {
         SequencedMap<String, ScalarType> kept = new LinkedHashMap<>(schema.attributeDefinitions());
         kept.keySet()
                 .removeIf(name ->
                         !schema.key().isKey(name)
-                                && !isKeyOfAny(name, schema.localIndexes())
-                                && !isKeyOfAny(name, indexes));
+                                && !isUsedByAny(name, schema.localIndexes())
+                                && !isUsedByAny(name, indexes));
         return new TableSchema(schema.key(), kept, schema.localIndexes(), indexes);
     }
 
-    private static boolean isKeyOfAny(String name, List<? extends SecondaryIndex> indexes) {
+    private static boolean isUsedByAny(String name, List<? extends SecondaryIndex> indexes) {
         for (SecondaryIndex index : indexes) {
-            if (index.keySchema().isKey(name)) {
+            if (index.definedAttributes().stream().anyMatch(each -> each.name().equals(name))) {
                 return true;
             }
         }

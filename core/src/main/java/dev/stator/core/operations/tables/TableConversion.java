@@ -5,6 +5,7 @@ import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.KeyAttribute;
@@ -60,6 +61,15 @@ final class TableConversion {
                 throughput);
     }
 
+    static SecondaryIndex.Global vectorIndex(
+            VectorIndex index, KeySchema tableKey, Map<String, ScalarType> definitions) {
+        return SecondaryIndex.Global.ofVectors(
+                index.indexName(),
+                tableKey,
+                projection(index.projection()),
+                VectorIndexRules.schemaOf(index, definitions));
+    }
+
     private static IndexKeySchema indexKey(
             List<KeySchemaElement> schema, Map<String, ScalarType> definitions) {
         return new IndexKeySchema(
@@ -80,8 +90,7 @@ final class TableConversion {
         return new KeyAttribute(name, Objects.requireNonNull(definitions.get(name), name));
     }
 
-    private static IndexProjection projection(
-            dev.stator.core.operations.api.IndexProjection projection) {
+    static IndexProjection projection(dev.stator.core.operations.api.IndexProjection projection) {
         return new IndexProjection(
                 projection.projectionType().orElseThrow(),
                 projection.nonKeyAttributes().orElse(List.of()));

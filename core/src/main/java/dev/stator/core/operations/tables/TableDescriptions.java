@@ -15,6 +15,7 @@ import dev.stator.core.operations.api.SseType;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableClassSummary;
 import dev.stator.core.operations.api.TableDescription;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.api.WarmThroughputDescription;
 import dev.stator.core.operations.context.OperationContext;
@@ -35,6 +36,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
 import dev.stator.model.table.ThroughputLimits;
+import dev.stator.model.table.VectorSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +122,13 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                 .attributeDefinitions(definitions(table))
                 .keySchema(keySchema(table.key()))
                 .localSecondaryIndexes(localIndexes(table, contents))
-                .globalSecondaryIndexes(globalIndexes(table, contents, warmIndexes, warming));
+                .globalSecondaryIndexes(globalIndexes(table, contents, warmIndexes, warming))
+                .vectorIndexes(
+                        table.schema().vectorIndexes().stream()
+                                .map(index ->
+                                        describeVectors(
+                                                table, index, contents.ofIndex(index.name())))
+                                .toList());
         encryption(settings.storage().encryption()).ifPresent(description::sseDescription);
         TableClass tableClass = settings.storage().tableClass();
         if (tableClass != null) {
@@ -254,7 +262,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
             Map<String, WarmThroughput> warm,
             Set<String> warming) {
         List<GlobalSecondaryIndexDescription> descriptions = new ArrayList<>();
-        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+        for (SecondaryIndex.Global index : table.schema().globalSecondaryIndexes()) {
             Contents entries = contents.ofIndex(index.name());
             GlobalSecondaryIndexDescription.Builder description =
                     new GlobalSecondaryIndexDescription.Builder(
@@ -280,6 +288,39 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
             descriptions.add(description.build());
         }
         return descriptions;
+    }
+
+    private VectorIndex.Description describeVectors(
+            TableDescriptor table, SecondaryIndex.Global index, Contents entries) {
+        return new VectorIndex.Description(
+                vectorIndex(index),
+                status(table, index),
+                Optional.of(index.state().backfilling())
+                        .filter(_ -> index.state().status() == IndexStatus.CREATING),
+                entries.sizeBytes(),
+                entries.itemCount(),
+                indexArn(table, index));
+    }
+
+    /** Returns a vector index as a request would ask for it. */
+    public static VectorIndex vectorIndex(SecondaryIndex index) {
+        VectorSchema vector = index.vector().orElseThrow();
+        List<VectorIndex.Element> elements = new ArrayList<>();
+        for (VectorSchema.Element each : vector.searchSchema()) {
+            elements.add(
+                    new VectorIndex.Element(
+                            each.attribute().name(),
+                            each.isHash()
+                                    ? VectorIndex.ElementType.HASH
+                                    : VectorIndex.ElementType.INLINE_FILTER));
+        }
+        return new VectorIndex(
+                index.name(),
+                vector.attribute(),
+                vector.dimensions(),
+                vector.distance(),
+                elements,
+                projection(index));
     }
 
     /** An index that is made with its table is ready when the table is. */

@@ -9,6 +9,7 @@ import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.UpdateTableResponse;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
@@ -114,7 +115,9 @@ public final class UpdateTableOperation {
     }
 
     private void changeReplicas() {
-        if (concerns() > 0 || request.globalSecondaryIndexUpdates().isPresent()) {
+        if (concerns() > 0
+                || request.globalSecondaryIndexUpdates().isPresent()
+                || request.vectorIndexUpdates().isPresent()) {
             throw Refusal.invalid(
                     "Requests that modify replicas or witnesses must not also modify other fields");
         }
@@ -135,6 +138,9 @@ public final class UpdateTableOperation {
     private TableChange change() {
         checkMembers();
         checkIndexUpdates();
+        if (request.vectorIndexUpdates().isPresent()) {
+            return vectorIndexChange(request.vectorIndexUpdates().get());
+        }
         indexUpdates.stream().flatMap(update -> update.create().stream()).forEach(this::checkAdded);
         checkBillingMode();
         checkViewType();
@@ -165,9 +171,29 @@ public final class UpdateTableOperation {
                 : new TableChange.IndexAndMore(online.get(), throughputChange());
     }
 
+    /** Only the table's billing mode may change with a vector index. */
+    private TableChange vectorIndexChange(List<VectorIndex.Update> updates) {
+        IndexRules.checkNotEmpty(updates, "VectorIndexUpdates");
+        if (updates.size() > 1 || isOnlineIndexChange()) {
+            throw TableChanges.oneOnlineIndexOnly();
+        }
+        if (concerns() > count(request.billingMode())) {
+            throw notAlone("VectorIndexUpdates");
+        }
+        checkBillingMode();
+        TableChange.IndexChange change =
+                VectorIndexRules.changeOf(
+                        updates.getFirst(), request.attributeDefinitions().orElse(List.of()));
+        return request.billingMode().isEmpty()
+                ? change
+                : new TableChange.IndexAndMore(change, capacityChange());
+    }
+
     private void checkMembers() {
         List<String> others = request.otherMembers();
-        if (concerns() == 0 && OF_REPLICAS.containsAll(others)) {
+        if (concerns() == 0
+                && request.vectorIndexUpdates().isEmpty()
+                && OF_REPLICAS.containsAll(others)) {
             throw nothingToChange();
         }
         if (!others.isEmpty()) {

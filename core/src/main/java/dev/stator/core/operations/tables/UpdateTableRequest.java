@@ -7,13 +7,14 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.model.table.BillingMode;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the settings or the global secondary indexes of a table.
+ * Changes the settings or the indexes of a table.
  *
  * @param attributeDefinitions what the new indexes need; not the whole set
  * @param otherMembers members of the API that were given and that have no shape here, by name; the
@@ -27,7 +28,8 @@ public record UpdateTableRequest(
         Optional<List<GlobalSecondaryIndexUpdate>> globalSecondaryIndexUpdates,
         TableOptions options,
         List<ReplicaUpdate> replicaUpdates,
-        List<String> otherMembers)
+        List<String> otherMembers,
+        Optional<List<VectorIndex.Update>> vectorIndexUpdates)
         implements ApiRequest {
     /** Is among the other members if MultiRegionConsistency has this value. */
     public static final String STRONG = "MultiRegionConsistency STRONG";

@@ -1,0 +1,145 @@
+package dev.stator.server.json;
+
+import dev.stator.core.operations.api.ExpressionAttributes;
+import dev.stator.core.operations.api.ReadProjection;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.api.SearchVectorsResponse;
+import dev.stator.core.operations.queries.SearchVectorsRequest;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.ItemCodec;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.VectorSchema;
+import dev.stator.model.table.Vectors;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/** SearchVectors. */
+final class SearchVectorsCodec {
+    private static final NumberMember TOP_K = new NumberMember("topK", 1, Integer.MAX_VALUE);
+    private static final int TOP_K_MAX = 100;
+
+    private @Nullable String tableName;
+    private @Nullable String indexName;
+    private @Nullable List<AttributeValue> vector;
+    private @Nullable Integer topK;
+    private @Nullable String condition;
+    private @Nullable String projection;
+    private @Nullable SequencedMap<String, String> names;
+    private @Nullable SequencedMap<String, AttributeValue> values;
+    private @Nullable String capacity;
+
+    private SearchVectorsCodec() {}
+
+    static SearchVectorsRequest read(RequestReader in) {
+        SearchVectorsCodec parts = new SearchVectorsCodec();
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            parts.readMember(member, in);
+        }
+        in.endRequest();
+        SearchVectorsRequest request = parts.toRequest();
+        in.valueErrors().throwIfAny();
+        return request;
+    }
+
+    private void readMember(String member, RequestReader in) {
+        switch (member) {
+            case "TableName" -> tableName = in.string();
+            case "IndexName" -> indexName = in.string();
+            case "SearchVector" -> vector = in.values().list();
+            case "TopK" -> topK = in.integer();
+            case "SearchConditionExpression" -> condition = in.string();
+            case "ProjectionExpression" -> projection = in.string();
+            case "ExpressionAttributeNames" -> names = LegacyReader.names(in);
+            case "ExpressionAttributeValues" -> values = in.values().expressionValues();
+            case "ReturnConsumedCapacity" -> capacity = in.string();
+            default -> in.skip();
+        }
+    }
+
+    private SearchVectorsRequest toRequest() {
+        String table = TableNames.required(tableName);
+        Violations violations = new Violations();
+        TableNames.checkOfTable(table, violations);
+        if (vector == null) {
+            violations.addNull("searchVector");
+        } else {
+            violations.checkCountUnquoted(
+                    vector.size(), "searchVector", VectorSchema.DIMENSIONS_MAX);
+        }
+        if (topK == null) {
+            violations.addNull(TOP_K.name());
+        }
+        TOP_K.checkUnquoted(topK, violations);
+        ReturnConsumedCapacity returned =
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
+                        capacity, ReturnConsumedCapacity.NONE, violations);
+        if (indexName == null) {
+            violations.addNull("indexName");
+        } else {
+            MemberConstraints.INDEX_NAME.checkUnquoted(indexName, violations);
+        }
+        violations.throwIfAny();
+        if (Objects.requireNonNull(topK) > TOP_K_MAX) {
+            throw ApiException.validation(
+                    "Provided TopK value '%s' is out of valid range. The value must be between 1 and %s inclusive"
+                            .formatted(topK, TOP_K_MAX));
+        }
+        return new SearchVectorsRequest(
+                table,
+                Objects.requireNonNull(indexName),
+                Objects.requireNonNull(vector),
+                topK,
+                Optional.ofNullable(condition),
+                new ReadProjection(Optional.ofNullable(projection), Optional.empty()),
+                new ExpressionAttributes(Optional.ofNullable(names), Optional.ofNullable(values)),
+                returned);
+    }
+
+    static void write(SearchVectorsResponse response, JsonGenerator out) {
+        response.searchedBytes()
+                .ifPresent(bytes ->
+                        CapacityWriter.writeBytes(
+                                "ConsumedCapacity", "VectorSearchRequestBytes", bytes, out));
+        out.writeArrayPropertyStart("SearchResults");
+        for (SearchVectorsResponse.Result result : response.results()) {
+            out.writeStartObject();
+            out.writeObjectPropertyStart("Item");
+            // A copy is decoded, so that only one item at a time takes that memory.
+            ItemCodec.encoded(result.item())
+                    .attributes()
+                    .forEach((name, value) -> {
+                        out.writeName(name);
+                        if (name.equals(response.vectorAttribute())
+                                && value instanceof AttributeValue.B(Bytes packed)) {
+                            writeVector(Vectors.unpack(packed), response.dimensions(), out);
+                        } else {
+                            ItemWriter.writeValue(value, out);
+                        }
+                    });
+            out.writeEndObject();
+            out.writeNumberProperty("Score", result.score());
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+
+    /** The service prints the index's floats, so that 1 reads "1.0". */
+    private static void writeVector(float[] vector, List<Integer> dimensions, JsonGenerator out) {
+        out.writeStartObject();
+        out.writeArrayPropertyStart("L");
+        for (int dimension : dimensions) {
+            out.writeStartObject();
+            out.writeStringProperty("N", Float.toString(vector[dimension]));
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+        out.writeEndObject();
+    }
+}
