@@ -24,6 +24,7 @@ import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.IndexProjection;
@@ -37,6 +38,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.VectorSchema;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -183,6 +185,15 @@ final class IndexedTable {
 
     void drop() {
         define(List.of());
+    }
+
+    /** The index to be defined is a vector index of the attribute "v", by color. */
+    void indexVectors() {
+        var hash = new VectorSchema.Element(new KeyAttribute(COLOR, ScalarType.S), true);
+        index =
+                index.withVector(
+                        Optional.of(
+                                new VectorSchema("v", 1, DistanceFunction.COSINE, List.of(hash))));
     }
 
     /** For the next definition. */

@@ -148,6 +148,25 @@ class SharedSettingsTest {
     }
 
     @Test
+    void aVectorIndexSpreadsAlsoToANewReplicaAndIsDeletedEverywhere() {
+        createIn(regions, TableSettings.Billing.onDemand(0), "a", "b");
+        b.run(TableCalls.addVectorIndex("near", 3));
+        regions.settle();
+        a.run(replica(CREATE, "c"));
+        regions.settle();
+        assertThat(List.of(a, b, c))
+                .flatExtracting(region -> region.table().schema().vectorIndexes())
+                .extracting(index -> index.vector().orElseThrow().dimensions())
+                .containsExactly(3, 3, 3);
+
+        c.run(TableCalls.dropVectorIndex("near"));
+        regions.settle();
+        assertThat(List.of(a, b, c))
+                .flatExtracting(region -> region.table().schema().globalIndexes())
+                .isEmpty();
+    }
+
+    @Test
     void eachRegionHasItsOwnKey() {
         createIn(regions, "a", "b", "c");
 

@@ -19,6 +19,7 @@ import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.SseType;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.UpdateTableRequest;
 import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
@@ -27,6 +28,7 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.admin.RegionCall;
 import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ReplicaOverrides;
@@ -45,13 +47,14 @@ final class TableCalls {
 
     /** Creates the table in the first region, and replicas in the others. */
     static void createIn(AdminRegions regions, String first, String... others) {
+        createIn(regions, TableSettings.Billing.provisioned(5, 5), first, others);
+    }
+
+    static void createIn(
+            AdminRegions regions, TableSettings.Billing billing, String first, String... others) {
         TableDescriptor table = SampleTables.wanted(TABLE);
         regions.get(first)
-                .admin(
-                        new AdminRequest.CreateTable(
-                                table.withSettings(
-                                        TableSettings.of(
-                                                TableSettings.Billing.provisioned(5, 5)))));
+                .admin(new AdminRequest.CreateTable(table.withSettings(TableSettings.of(billing))));
         regions.poll(4);
         for (String other : others) {
             regions.get(first).run(replica(ReplicaUpdate.Kind.CREATE, other));
@@ -144,6 +147,37 @@ final class TableCalls {
                 new GlobalSecondaryIndexUpdate(
                         Optional.of(index), Optional.empty(), Optional.empty()),
                 List.of(new AttributeDefinition(key, type)));
+    }
+
+    static ApiRequest addVectorIndex(String name, int dimensions) {
+        var index =
+                new VectorIndex(
+                        name,
+                        "v",
+                        dimensions,
+                        DistanceFunction.COSINE,
+                        List.of(
+                                new VectorIndex.Element(
+                                        "kind", VectorIndex.ElementType.INLINE_FILTER)),
+                        new IndexProjection(Optional.of(ProjectionType.ALL), Optional.empty()));
+        return vectorIndex(new VectorIndex.Update(Optional.of(index), Optional.empty()));
+    }
+
+    static ApiRequest dropVectorIndex(String name) {
+        return vectorIndex(new VectorIndex.Update(Optional.empty(), Optional.of(name)));
+    }
+
+    private static ApiRequest vectorIndex(VectorIndex.Update update) {
+        return new UpdateTableRequest(
+                TABLE,
+                Optional.of(List.of(new AttributeDefinition("kind", ScalarType.S))),
+                Optional.of(BillingMode.PAY_PER_REQUEST),
+                ThroughputSettings.NONE,
+                Optional.empty(),
+                TableOptions.NONE,
+                List.of(),
+                List.of(),
+                Optional.of(List.of(update)));
     }
 
     static ApiRequest dropIndex(String name) {

@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -171,6 +172,10 @@ final class FakeCluster {
     }
 
     int featureLevel = FeatureLevel.HIGHEST;
+
+    /** Answers the pages of vector searches in place of partitions. */
+    Function<PartitionRequest.Range, OperationContext.RangeOutcome> searched =
+            _ -> new OperationContext.RangeOutcome.Failed(UNREACHABLE);
 
     /** Runs before each request that an operation runs itself. */
     Consumer<Operation> beforeInternal = _ -> {};
@@ -523,6 +528,9 @@ final class FakeCluster {
     }
 
     private OperationContext.RangeOutcome range(Table table, PartitionRequest.Range request) {
+        if (request.search().isPresent()) {
+            return searched.apply(request);
+        }
         LonePartition partition = partitionWhereItBegins(table, request);
         for (PlacementKey key : unreachable) {
             if (partition.range.contains(key)) {

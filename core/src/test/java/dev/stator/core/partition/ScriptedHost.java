@@ -2,10 +2,12 @@ package dev.stator.core.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.replication.LogEntry;
@@ -48,6 +50,12 @@ final class ScriptedHost implements PlainPartitionHost {
     final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
     byte[] state = {};
     long storedLsn;
+
+    /** The scans, the gets or the completion of each search that is under way. */
+    final List<Runnable> searchSteps = new ArrayList<>();
+
+    int rowsSearched;
+    final ListedVectors vectors = new ListedVectors();
     final List<Read> reads = new ArrayList<>();
     final List<Scan> scans = new ArrayList<>();
 
@@ -158,6 +166,38 @@ final class ScriptedHost implements PlainPartitionHost {
                 to == null ? store.tailMap(from, true) : store.subMap(from, true, to, false);
         scannedFrom.add(from);
         scans.add(new Scan(forward ? range : range.descendingMap(), collector, end));
+    }
+
+    @Override
+    public void read(ChainedReads chained, long account, Runnable then, Runnable damaged) {
+        searchSteps.add(() -> {
+            for (var range = chained.nextScan(); range != null; range = chained.nextScan()) {
+                for (var row : store.subMap(range.from(), range.to()).entrySet()) {
+                    rowsSearched++;
+                    if (!chained.scanned(row.getKey(), row.getValue())) {
+                        break;
+                    }
+                }
+            }
+            searchSteps.add(() -> getAll(chained, then));
+        });
+    }
+
+    private void getAll(ChainedReads chained, Runnable then) {
+        for (byte[] key = chained.nextGet(); key != null; key = chained.nextGet()) {
+            rowsSearched++;
+            byte[] value = store.get(key);
+            if (value != null) {
+                chained.got(key, value);
+            }
+        }
+        chained.finish();
+        searchSteps.add(then);
+    }
+
+    @Override
+    public VectorCache vectorCache() {
+        return vectors;
     }
 
     @Override

@@ -207,7 +207,9 @@ public final class Described {
         }
         StringBuilder text = new StringBuilder(name(record.getClass())).append("(");
         for (RecordComponent component : components(record.getClass())) {
-            if (component.getType() == SecondaryIndex.Placement.class) {
+            if (component.getType() == SecondaryIndex.Placement.class
+                    || (component.getDeclaringRecord() == SecondaryIndex.Global.class
+                            && component.getName().equals("vector"))) {
                 continue; // An index that is asked for has no place yet.
             }
             try {

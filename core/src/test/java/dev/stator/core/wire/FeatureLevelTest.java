@@ -52,6 +52,9 @@ class FeatureLevelTest {
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
+        if (Stream.of("VectorSearch", "VectorIndex(", "vectorBytes=").anyMatch(text::contains)) {
+            return FeatureLevel.VECTOR_INDEXES;
+        }
         if (Stream.of("blind=", "WriteBatch(", "BatchAnswered(").anyMatch(text::contains)) {
             return FeatureLevel.BLIND_WRITES;
         }

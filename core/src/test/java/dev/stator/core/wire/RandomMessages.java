@@ -16,11 +16,13 @@ import dev.stator.model.expression.UpdateOperand;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexKeySchema;
+import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.Throughput;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.Member;
@@ -162,7 +164,13 @@ public final class RandomMessages {
             case "TableSchema" -> table().schema();
             case "StreamDescriptor" -> stream();
             case "ArchivedMoments" -> ArchivedMoments.NONE; // It is not sent.
-            case "Placement" -> SecondaryIndex.Placement.NONE;
+            case "Global" -> // Neither its placement nor a vector schema is sent.
+                    new SecondaryIndex.Global(
+                            text(),
+                            indexKey(),
+                            (IndexProjection) value(IndexProjection.class),
+                            (SecondaryIndex.State) value(SecondaryIndex.State.class),
+                            (Throughput) value(Throughput.class));
             case "IndexKeySchema" -> indexKey();
             case "Projection" ->
                     new Projection(many(() -> (DocumentPath) value(DocumentPath.class)));
