@@ -68,6 +68,7 @@
     <jetcd.version>0.8.5</jetcd.version>
     <grpc.version>1.82.0</grpc.version>
     <mongodb.version>5.15.0</mongodb.version>
+    <postgresql.version>42.7.15</postgresql.version>
 
     <!-- Where the program of a module begins, for the modules that are one. -->
     <main.class/>

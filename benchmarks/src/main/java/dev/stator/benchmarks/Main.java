@@ -3,8 +3,10 @@ package dev.stator.benchmarks;
 import dev.stator.benchmarks.metadata.MemDsCommand;
 import dev.stator.benchmarks.micro.MicroCommand;
 import dev.stator.benchmarks.peers.PeersCommand;
+import dev.stator.benchmarks.peers.VectorsCommand;
 import dev.stator.benchmarks.replicated.StorageCommand;
 import java.util.List;
+import picocli.CommandLine;
 
 /** Where the process begins: bin/microbench and the scripts bin/bench-* run it. */
 public final class Main {
@@ -24,8 +26,12 @@ public final class Main {
                     case "memds" -> new MemDsCommand(System.out, System.err).execute(rest);
                     case "peers" ->
                             new PeersCommand(System.out, System.err, System.getenv()).execute(rest);
+                    case "vectors" ->
+                            new CommandLine(new VectorsCommand())
+                                    .execute(rest.toArray(String[]::new));
                     default -> {
-                        System.err.println("usage: micro | storage | memds | peers [ARGUMENT...]");
+                        System.err.println(
+                                "usage: micro | storage | memds | peers | vectors [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

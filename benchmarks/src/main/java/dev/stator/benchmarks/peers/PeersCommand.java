@@ -109,11 +109,7 @@ public final class PeersCommand {
 
     private void stop(Workspace workspace) {
         isStopped = true;
-        try {
-            workspace.close();
-        } catch (IOException e) {
-            errors.println("bench-peers: cannot delete the work directory: " + e);
-        }
+        workspace.closeOnExit();
     }
 
     private Database database(Kind kind, Members members, Plan.Size size) {

@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds the programs of the systems. That of a peer is named by a variable, is on the PATH, or is
- * fetched from conda-forge into tools/peers/target.
+ * fetched from conda-forge or npm into tools/peers/target.
  *
  * @param root the checkout of Stator
  */
@@ -30,9 +31,31 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
                 switch (kind) {
                     case STATOR -> root.resolve("stator");
                     case BASELINE -> baseline.orElseThrow().toAbsolutePath();
-                    case ETCD -> peer("etcd", "etcd");
-                    case MONGODB -> peer("mongod", "mongodb");
+                    case ETCD -> peer("etcd", "etcd", List.of("etcd"));
+                    case MONGODB -> peer("mongod", "mongod", List.of("mongodb"));
                 };
+        return versioned(path);
+    }
+
+    /** Returns a postgres that has the extension, which the one on the PATH may lack. */
+    Program pgvector() throws IOException, InterruptedException, BenchException {
+        return versioned(peer("pgvector", "postgres", List.of("pgvector", "postgresql")));
+    }
+
+    Program dynoxide() throws IOException, InterruptedException, BenchException {
+        Path prefix = root.resolve("tools/peers/target");
+        String npmPackage = "@dynoxide/linux-x64";
+        Path fetched = prefix.resolve("node_modules/" + npmPackage + "/dynoxide");
+        Path path = installed("dynoxide").orElse(fetched);
+        if (!isProgram(path)) {
+            notes.accept("fetching dynoxide by npm into " + prefix);
+            output(List.of("npm", "install", "--no-audit", "--prefix=" + prefix, npmPackage));
+        }
+        return versioned(path);
+    }
+
+    private static Program versioned(Path path)
+            throws IOException, InterruptedException, BenchException {
         // This also builds Stator where that is needed.
         String version =
                 output(List.of(path.toString(), "--version"))
@@ -43,14 +66,14 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
         return new Program(path, version);
     }
 
-    private Path peer(String name, String condaPackage)
+    private Path peer(String name, String file, List<String> condaPackages)
             throws IOException, InterruptedException, BenchException {
         Optional<Path> installed = installed(name);
         if (installed.isPresent()) {
             return installed.get();
         }
-        Path prefix = root.resolve("tools/peers/target").resolve(condaPackage);
-        Path fetched = prefix.resolve("bin").resolve(name);
+        Path prefix = root.resolve("tools/peers/target").resolve(condaPackages.getFirst());
+        Path fetched = prefix.resolve("bin").resolve(file);
         if (!Files.isExecutable(fetched)) {
             Path micromamba =
                     installed("micromamba")
@@ -61,20 +84,23 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
                                                     + " Install one of them, set "
                                                     + variable(name)
                                                     + " to the program, or leave the system out with --systems"));
-            notes.accept("fetching " + condaPackage + " from conda-forge into " + prefix);
+            notes.accept(
+                    "fetching " + condaPackages.getFirst() + " from conda-forge into " + prefix);
             Workspace.delete(prefix);
-            output(
-                    List.of(
-                            micromamba.toString(),
-                            "create",
-                            "--yes",
-                            "--quiet",
-                            "--prefix",
-                            prefix.toString(),
-                            "--override-channels",
-                            "--channel",
-                            "conda-forge",
-                            condaPackage));
+            List<String> command =
+                    new ArrayList<>(
+                            List.of(
+                                    micromamba.toString(),
+                                    "create",
+                                    "--yes",
+                                    "--quiet",
+                                    "--prefix",
+                                    prefix.toString(),
+                                    "--override-channels",
+                                    "--channel",
+                                    "conda-forge"));
+            command.addAll(condaPackages);
+            output(command);
         }
         return fetched;
     }
@@ -103,7 +129,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
         return Files.isRegularFile(path) && Files.isExecutable(path);
     }
 
-    private static String output(List<String> command)
+    static String output(List<String> command)
             throws IOException, InterruptedException, BenchException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String text = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -48,19 +48,22 @@ final class Workspace implements AutoCloseable {
     }
 
     /** The place of a cluster. What an interrupted load left there is deleted. */
-    synchronized Members members(Kind kind, Plan.Size size) throws IOException, BenchException {
+    Members members(Kind kind, Plan.Size size) throws IOException, BenchException {
+        return members(
+                kind.label()
+                        + "-"
+                        + size.keys()
+                        + "x"
+                        + size.itemBytes()
+                        + "-"
+                        + size.values().label());
+    }
+
+    synchronized Members members(String name) throws IOException, BenchException {
         if (isClosed) {
             throw new IOException("the run was stopped");
         }
-        Path own =
-                directory.resolve(
-                        kind.label()
-                                + "-"
-                                + size.keys()
-                                + "x"
-                                + size.itemBytes()
-                                + "-"
-                                + size.values().label());
+        Path own = directory.resolve(name);
         if (!Files.exists(own.resolve(LOADED))) {
             delete(own);
         }
@@ -102,6 +105,14 @@ final class Workspace implements AutoCloseable {
         }
         if (!isKept) {
             delete(directory);
+        }
+    }
+
+    void closeOnExit() {
+        try {
+            close();
+        } catch (IOException e) {
+            System.err.println("cannot delete the work directory: " + e);
         }
     }
 

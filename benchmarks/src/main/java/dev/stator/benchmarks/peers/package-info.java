@@ -1,4 +1,4 @@
-/** Three processes of Stator beside three members each of etcd and MongoDB: bin/bench-peers. */
+/** Stator beside other databases: bin/bench-peers and bin/bench-vectors. */
 @NullMarked
 package dev.stator.benchmarks.peers;
 

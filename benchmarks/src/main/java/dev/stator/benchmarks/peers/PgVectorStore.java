@@ -1,0 +1,160 @@
+package dev.stator.benchmarks.peers;
+
+import dev.stator.tools.load.BenchException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** pgvector without a vector index: inline vectors in shared buffers, and prepared statements. */
+final class PgVectorStore implements VectorStore {
+    private static final int BATCH_ROWS = 500;
+
+    /** A longer vector does not fit into a page. */
+    private static final int INLINE_DIMENSIONS_MAX = 2_000;
+
+    private final Members members;
+    private final Vectors data;
+    private final String password = UUID.randomUUID().toString();
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<PreparedStatement> searches = new ArrayList<>();
+
+    PgVectorStore(Members members, Vectors data) {
+        this.members = members;
+        this.data = data;
+    }
+
+    @Override
+    public String load(Programs programs) throws IOException, InterruptedException, BenchException {
+        Programs.Program program = programs.pgvector();
+        start(program.path());
+        while (connections.size() < CLIENTS) {
+            members.await("PostgreSQL", this::connect);
+        }
+        // The subquery converts the vector once, where a generic plan would for every row.
+        String search =
+                "SELECT id, v <=> (SELECT ?::vector) FROM vectors %s ORDER BY 2 LIMIT %d"
+                        .formatted(data.tenants() > 1 ? "WHERE tenant = ?" : "", Vectors.TOP_K);
+        try {
+            fill(connections.getFirst());
+            for (Connection connection : connections) {
+                searches.add(connection.prepareStatement(search));
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+        return program.version();
+    }
+
+    private void start(Path postgres) throws IOException, InterruptedException, BenchException {
+        Path home = members.directory();
+        Path file = Files.writeString(home.resolve("password"), password);
+        List<String> server = new ArrayList<>();
+        if ("root".equals(System.getProperty("user.name"))) { // PostgreSQL needs a plain user.
+            Programs.output(List.of("chmod", "711", home.resolve("..").toString()));
+            Programs.output(List.of("chmod", "700", home.toString()));
+            Programs.output(List.of("chown", "-R", "65534", home.toString()));
+            server.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        String directory = "-D" + members.dataDirectory(0);
+        List<String> init = new ArrayList<>(server);
+        init.addAll(List.of(postgres.resolveSibling("initdb").toString(), directory, "--no-sync"));
+        init.addAll(List.of("--username=postgres", "--auth=scram-sha-256", "--pwfile=" + file));
+        Programs.output(init);
+        // A scan of more than a quarter of the buffers would not keep its pages in them.
+        long mebibytes =
+                128 + ((8L * data.stored().length * data.dimensions() * Float.BYTES) >> 20);
+        server.addAll(List.of(postgres.toString(), directory, "--port=" + members.clientPort(0)));
+        server.addAll(List.of("--listen_addresses=" + Members.HOST, "--unix_socket_directories="));
+        server.addAll(List.of("--shared_buffers=" + mebibytes + "MB", "--jit=off"));
+        members.start(server, Map.of());
+    }
+
+    private boolean connect() throws IOException {
+        String url = "jdbc:postgresql://" + members.clientAddress(0) + "/?socketTimeout=300";
+        try {
+            return connections.add(DriverManager.getConnection(url, "postgres", password));
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private void fill(Connection connection) throws SQLException {
+        String storage = data.dimensions() <= INLINE_DIMENSIONS_MAX ? "PLAIN" : "EXTERNAL";
+        try (Statement sql = connection.createStatement();
+                PreparedStatement insert =
+                        connection.prepareStatement("INSERT INTO vectors VALUES (?, ?, ?)")) {
+            sql.execute("CREATE EXTENSION vector");
+            sql.execute(
+                    "CREATE TABLE vectors (id int, tenant int, v vector STORAGE " + storage + ")");
+            for (int id = 0; id < data.stored().length; id++) {
+                insert.setInt(1, id);
+                insert.setInt(2, id / data.perTenant());
+                insert.setObject(3, data.stored()[id]);
+                insert.addBatch();
+                if (id % BATCH_ROWS == 0) {
+                    insert.executeBatch();
+                }
+            }
+            insert.executeBatch();
+            sql.execute("CREATE INDEX ON vectors (tenant)");
+            sql.execute("VACUUM (FREEZE, ANALYZE) vectors");
+            sql.execute("CHECKPOINT");
+        }
+    }
+
+    /** Parallel workers pay only on processors that the clients leave idle. */
+    @Override
+    public void expect(int clients) throws IOException {
+        int workers = Math.max(0, Runtime.getRuntime().availableProcessors() / clients - 1);
+        for (Connection connection : connections) {
+            try (Statement sql = connection.createStatement()) {
+                sql.execute("SET max_parallel_workers_per_gather = " + workers + "; DISCARD PLANS");
+            } catch (SQLException e) {
+                throw new IOException(e);
+            }
+        }
+    }
+
+    @Override
+    public List<Vectors.Hit> search(int client, int query) throws IOException {
+        PreparedStatement search = searches.get(client);
+        List<Vectors.Hit> hits = new ArrayList<>();
+        try {
+            search.setObject(1, data.queries()[query]);
+            if (data.tenants() > 1) {
+                search.setInt(2, data.tenantOfQuery(query));
+            }
+            try (ResultSet rows = search.executeQuery()) {
+                while (rows.next()) {
+                    hits.add(new Vectors.Hit(rows.getInt(1), rows.getDouble(2)));
+                }
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+        return hits;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            for (Connection connection : connections) {
+                connection.close();
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+        members.stop(Duration.ofSeconds(10)); // A killed server leaves its shared memory behind.
+    }
+}
