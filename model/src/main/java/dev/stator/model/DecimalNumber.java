@@ -58,6 +58,16 @@ public record DecimalNumber(BigDecimal value) implements Comparable<DecimalNumbe
         return value.signum() == 0 ? 0 : exponentOf(value);
     }
 
+    /** Returns whether {@link #unscaledLong} holds all digits. */
+    public boolean fitsLong() {
+        return value.precision() <= PLAIN_INTEGER_DIGITS;
+    }
+
+    /** Returns the digits without the decimal point, and allocates no BigInteger. */
+    public long unscaledLong() {
+        return value.scaleByPowerOfTen(value.scale()).longValue();
+    }
+
     public int signum() {
         return value.signum();
     }

@@ -14,22 +14,19 @@ final class NumberCodec {
     /** 38 digits and a sign take at most 127 bits. */
     private static final int MAX_UNSCALED_BYTES = 16;
 
-    /** This many digits fit a long. */
-    private static final int LONG_DIGITS = 18;
-
     private NumberCodec() {}
 
     static void write(BinaryWriter writer, DecimalNumber number) {
         BigDecimal value = number.value();
         int scale = value.scale();
-        if (value.precision() <= LONG_DIGITS) {
+        if (number.fitsLong()) {
             if (scale == 0) {
                 writer.writeByte(Tag.INTEGER);
                 writer.writeZigzag(value.longValue());
             } else {
                 writer.writeByte(Tag.DECIMAL);
                 writer.writeZigzag(scale);
-                writer.writeZigzag(value.unscaledValue().longValue());
+                writer.writeZigzag(number.unscaledLong());
             }
             return;
         }

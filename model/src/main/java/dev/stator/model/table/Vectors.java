@@ -3,7 +3,6 @@ package dev.stator.model.table;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -23,17 +22,18 @@ public final class Vectors {
      * range.
      */
     public static float toFloat(AttributeValue value) {
-        if (!(value instanceof AttributeValue.N(DecimalNumber(BigDecimal number)))) {
+        if (!(value instanceof AttributeValue.N(DecimalNumber number))) {
             return Float.NaN;
         }
         // BigDecimal divides big integers, which only a number midway between two floats needs.
-        if (number.scale() > 0 && number.scale() < POWERS_OF_TEN.length) {
-            double near = number.unscaledValue().doubleValue() / POWERS_OF_TEN[number.scale()];
+        int scale = number.value().scale();
+        if (number.fitsLong() && scale > 0 && scale < POWERS_OF_TEN.length) {
+            double near = (double) number.unscaledLong() / POWERS_OF_TEN[scale];
             if ((float) (near * (1 - 1e-15)) == (float) (near * (1 + 1e-15))) {
                 return (float) near;
             }
         }
-        return number.floatValue() + 0f; // The sum is never a negative zero.
+        return number.value().floatValue() + 0f; // The sum is never a negative zero.
     }
 
     /** Returns null unless each element is a number in the range of floats. */

@@ -12,8 +12,13 @@ import java.math.BigDecimal;
  * <p>All work is linear in the length of the text, whatever its exponent says.
  */
 public final class Numbers {
-    /** A decimal integer of at most this many characters, sign included, fits a long. */
-    private static final int FAST_PATH_CHARS = 18;
+    /**
+     * A number of at most this many characters and without an exponent has a supported magnitude.
+     */
+    private static final int FAST_PATH_CHARS = 32;
+
+    /** Below this, a long has room for one more digit. */
+    private static final long FAST_PATH_VALUE = 100_000_000_000_000_000L;
 
     private Numbers() {}
 
@@ -33,17 +38,24 @@ public final class Numbers {
         boolean negative = text.charAt(0) == '-';
         int first = negative ? 1 : 0;
         long value = 0;
+        int point = -1;
         for (int i = first; i < length; i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
+            char next = text.charAt(i);
+            if (next >= '0' && next <= '9' && value < FAST_PATH_VALUE) {
+                value = value * 10 + (next - '0');
+            } else if (next == '.' && point < 0 && i > first) {
+                point = i;
+            } else {
                 return new NumberText(text).toNumber();
             }
-            value = value * 10 + digit;
         }
         if (first == length) {
             return new NumberText(text).toNumber();
         }
-        return DecimalNumber.of(negative ? -value : value);
+        long signed = negative ? -value : value;
+        return point < 0
+                ? DecimalNumber.of(signed)
+                : new DecimalNumber(BigDecimal.valueOf(signed, length - 1 - point));
     }
 
     /**

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
+import java.math.BigDecimal;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class NumbersTest {
@@ -139,5 +141,20 @@ class NumbersTest {
                 .as(text)
                 .isInstanceOf(ApiException.class)
                 .hasMessage(message);
+    }
+
+    @Test
+    void aPlainDecimalOfAnyLengthKeepsItsValue() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 20_000; i++) {
+            StringBuilder text = new StringBuilder("0".repeat(random.nextInt(12)));
+            random.ints(random.nextInt(1, 25), 0, 10).forEach(text::append);
+            text.insert(random.nextInt(text.length() + 1), random.nextInt(4) == 0 ? "" : ".")
+                    .insert(0, random.nextBoolean() ? "-" : "");
+
+            assertThat(Numbers.parse(text.toString()))
+                    .as("%s", text)
+                    .isEqualTo(new DecimalNumber(new BigDecimal(text.toString())));
+        }
     }
 }
