@@ -6,6 +6,8 @@ import dev.stator.core.vector.SearchPage;
 import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.PartitionRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A committed write drops the block of its key. A page that builds blocks reads the store, which
  * may lack any write that was not applied when the page began. These writes are remembered, and
- * drop the new blocks too. One page at a time builds blocks.
+ * drop the new blocks too. One page at a time builds blocks, and pages of the same keys wait for
+ * them.
  */
 final class CachedVectors {
     /** At the bound the writes are forgotten, and no block is kept that may lack them. */
@@ -34,8 +37,11 @@ final class CachedVectors {
 
     private @Nullable SearchPage building;
 
-    /** What the store had applied when that page began. */
+    /** What the store had applied when that page began; negative if its blocks are unwanted. */
     private long buildingLsn;
+
+    /** Bounded by {@link Bounds#SCANS_MAX}. */
+    private final List<Runnable> waiting = new ArrayList<>();
 
     CachedVectors(VectorCache cache, CommittedItems items, StoreRange keys) {
         this.cache = cache;
@@ -44,15 +50,22 @@ final class CachedVectors {
         this.trustedLsn = items.trustedLsn();
     }
 
+    /** Runs a page now, or after the one that is building the same blocks. */
+    void inTurn(StoreRange range, Runnable page) {
+        if (building != null && Arrays.equals(building.range().from(), range.from())) {
+            waiting.add(page);
+        } else {
+            page.run();
+        }
+    }
+
     SearchPage begin(PartitionRequest.Range request, StoreRange range) {
-        long roomBytes = building == null ? cache.roomBytes() : 0;
+        long roomBytes =
+                building == null && items.appliedLsn() >= trustedLsn ? cache.roomBytes() : 0;
         SearchPage page =
                 new SearchPage(
-                        request,
-                        range,
-                        cache.find(this, range, request.bounds()),
-                        items.appliedLsn() >= trustedLsn ? roomBytes : 0);
-        if (roomBytes > 0) {
+                        request, range, cache.find(this, range, request.bounds()), roomBytes);
+        if (roomBytes > 0 && !page.isCached()) {
             building = page;
             buildingLsn = items.appliedLsn();
         }
@@ -73,6 +86,9 @@ final class CachedVectors {
             remembered.forEach(write -> cache.drop(this, StoreRange.of(write.key())));
         }
         building = null;
+        List<Runnable> due = List.copyOf(waiting);
+        waiting.clear();
+        due.forEach(Runnable::run);
     }
 
     void committed(long lsn, List<StoreWrite> writes) {
@@ -101,7 +117,7 @@ final class CachedVectors {
     /** Drops all blocks, also those that are being built. */
     void dropAll() {
         cache.drop(this, keys);
-        building = null;
+        buildingLsn = -1;
         trustedLsn = items.trustedLsn();
     }
 }

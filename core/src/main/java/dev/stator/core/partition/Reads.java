@@ -260,6 +260,10 @@ final class Reads {
                             host.vectorCache(), items, StoreKey.itemsOf(tableId, KeyRange.ALL));
         }
         CachedVectors cached = vectors;
+        cached.inTurn(StoreKey.itemsOf(tableId, part), () -> search(caller, range, part, cached));
+    }
+
+    private void search(Caller caller, Range range, KeyRange part, CachedVectors cached) {
         SearchPage page = cached.begin(range, StoreKey.itemsOf(tableId, part));
         Consumer<PartitionResponse> end =
                 answer -> {

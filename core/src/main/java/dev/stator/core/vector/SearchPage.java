@@ -38,6 +38,9 @@ public final class SearchPage implements ChainedReads {
     /** A page ends early once its results may be this large. */
     private static final int RESULT_BYTES_MAX = 2 << 20;
 
+    /** It also ends once it has scanned this much, long before its router asks another replica. */
+    private static final int SCANNED_BYTES_MAX = 2 << 20;
+
     /** The entries of a block that were not read yet. */
     private static final class Candidates {
         private final VectorBlock block;
@@ -91,6 +94,7 @@ public final class SearchPage implements ChainedReads {
 
     private int entryCount;
     private long entryBytes;
+    private long scannedBytes;
     private long largestEntryBytes;
     private @Nullable Failure failure;
 
@@ -125,6 +129,22 @@ public final class SearchPage implements ChainedReads {
         return range;
     }
 
+    /** Returns whether cached blocks fill the page. It is asked before the reads begin. */
+    public boolean isCached() {
+        byte[] end = position;
+        long entries = 0;
+        long bytes = 0;
+        for (VectorBlock block : cached) {
+            if (!Arrays.equals(block.range().from(), end)) {
+                return false;
+            }
+            end = block.range().to();
+            entries += block.entryCount();
+            bytes += block.entryBytes();
+        }
+        return !range.contains(end) || request.bounds().areReachedBy(entries, bytes);
+    }
+
     @Override
     public @Nullable StoreRange nextScan() {
         builder.endScan(position);
@@ -149,6 +169,7 @@ public final class SearchPage implements ChainedReads {
         VectorRow row = examine(key, value);
         if (row != null) {
             builder.add(row);
+            scannedBytes += value.length;
             count(1, row.sizeBytes(), row.sizeBytes());
         }
         if (wantsMore()) {
@@ -166,8 +187,8 @@ public final class SearchPage implements ChainedReads {
 
     private boolean wantsMore() {
         return failure == null
-                && entryCount < request.bounds().maxItems()
-                && entryBytes < request.bounds().maxBytes()
+                && scannedBytes < SCANNED_BYTES_MAX
+                && !request.bounds().areReachedBy(entryCount, entryBytes)
                 && Math.min(entryBytes, search.topK() * largestEntryBytes) < RESULT_BYTES_MAX;
     }
 

@@ -479,5 +479,9 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      * @param maxBytes the page ends with the item that reaches this many bytes, before the filter;
      *     of items that are fetched for the entries of an index as well
      */
-    record PageBounds(int maxItems, int maxBytes) {}
+    record PageBounds(int maxItems, int maxBytes) {
+        public boolean areReachedBy(long items, long bytes) {
+            return items >= maxItems || bytes >= maxBytes;
+        }
+    }
 }

@@ -183,6 +183,17 @@ class VectorSearchTest {
     }
 
     @Test
+    void searchesAtOnceScanTheStoreOnceAndThenWaitForNoOther() {
+        List<ScriptedHost.TestCaller> callers = List.of(send(), send(), send());
+
+        assertThat(callers).allMatch(caller -> pageOf(caller).evaluatedCount() == 100);
+        assertThat(host.rowsSearched).isEqualTo(100 + 3 + 3);
+        send();
+        send();
+        assertThat(host.searchSteps).hasSize(2);
+    }
+
+    @Test
     void anEntryThatIsDeletedDuringASearchMakesRoomForTheNext() {
         pageOf(send());
         var caller = send();

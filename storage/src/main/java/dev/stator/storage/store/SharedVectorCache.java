@@ -100,9 +100,7 @@ public final class SharedVectorCache implements VectorCache {
         long entries = 0;
         long bytes = 0;
         for (VectorBlock block : own.tailMap(range.from()).values()) {
-            if (!range.contains(block.range())
-                    || entries >= page.maxItems()
-                    || bytes >= page.maxBytes()) {
+            if (!range.contains(block.range()) || page.areReachedBy(entries, bytes)) {
                 break;
             }
             found.add(block);

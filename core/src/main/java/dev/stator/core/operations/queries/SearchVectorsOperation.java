@@ -57,7 +57,7 @@ final class SearchVectorsOperation {
     static final long ENTRY_BYTES_MAX = 1L << 30;
     static final long RESPONSE_BYTES_MAX = 16L << 20;
 
-    /** A page that is not cached takes a reader's thread for some tens of milliseconds. */
+    /** A cached page takes about a millisecond. The replica ends any other page earlier. */
     private static final PageBounds PAGE = new PageBounds(8_192, 12 << 20);
 
     /** An index without a HASH attribute is read in these parts at once, its first partitions. */
