@@ -275,6 +275,13 @@ final class RequestRun extends GatedContext {
     }
 
     @Override
+    public void reserve(long bytes) {
+        if (!arrival.requester().reserve(bytes)) {
+            throw new ApiException(Overload.MEMORY.error());
+        }
+    }
+
+    @Override
     public void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
@@ -680,7 +687,9 @@ final class RequestRun extends GatedContext {
                     switch (response) {
                         case PartitionResponse.Page page ->
                                 page.items().isEmpty()
-                                                || arrival.requester().reserve(page.heldBytes())
+                                                || page.ranking().isPresent()
+                                                || arrival.requester()
+                                                        .reserve(page.evaluatedBytes())
                                         ? new RangeOutcome.Served(
                                                 page, request.continueAt(route.range()))
                                         : new RangeOutcome.Failed(Overload.MEMORY.error());

@@ -211,11 +211,6 @@ public sealed interface PartitionResponse {
             return evaluatedBytes
                     / (ranking.isPresent() ? CapacityUnits.SEARCHED_BYTES_PER_READ_BYTE : 1);
         }
-
-        /** Returns at least the size of the items. */
-        public long heldBytes() {
-            return ranking.isPresent() ? ranking.get().sizeBytes() : evaluatedBytes;
-        }
     }
 
     /**

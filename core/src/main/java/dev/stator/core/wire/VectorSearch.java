@@ -20,11 +20,7 @@ public record VectorSearch(
      *
      * @param next the page has examined all keys below this one; empty at the end of its partition
      */
-    public record Ranking(List<Rank> ranks, Optional<PlacementKey> next) {
-        public long sizeBytes() {
-            return ranks.stream().mapToLong(Rank::sizeBytes).sum();
-        }
-    }
+    public record Ranking(List<Rank> ranks, Optional<PlacementKey> next) {}
 
     /** The distance of one of the page's items, and its size after the projection. */
     public record Rank(double distance, int sizeBytes) {}

@@ -172,6 +172,7 @@ final class FakeCluster {
     }
 
     int featureLevel = FeatureLevel.HIGHEST;
+    long reservedBytes;
 
     /** Answers the pages of vector searches in place of partitions. */
     Function<PartitionRequest.Range, OperationContext.RangeOutcome> searched =
@@ -487,6 +488,11 @@ final class FakeCluster {
         @Override
         public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
             throw new AssertionError("this cluster has no nodes");
+        }
+
+        @Override
+        public void reserve(long bytes) {
+            reservedBytes += bytes;
         }
 
         @Override

@@ -127,4 +127,21 @@ class SearchVectorsTest {
                 .extracting(SearchVectorsResponse.Result::score)
                 .containsExactly(6.0);
     }
+
+    @Test
+    void largeItemsThatNearerOnesReplaceTakeNoMoreThanOneAnswer() {
+        var ranks =
+                List.of(
+                                new Rank(9, 15 << 20),
+                                new Rank(8, 15 << 20),
+                                new Rank(7, 15 << 20),
+                                new Rank(6, 1))
+                        .iterator();
+        cluster.searched = _ -> page(1, 1, ranks.next(), Optional.empty());
+
+        assertThat(cluster.run(search(2), SearchVectorsResponse.class).results())
+                .extracting(SearchVectorsResponse.Result::score)
+                .containsExactly(6.0, 7.0);
+        assertThat(cluster.reservedBytes).isEqualTo(16 << 20);
+    }
 }

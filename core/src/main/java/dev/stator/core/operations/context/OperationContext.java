@@ -15,6 +15,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Quotas;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.policy.Principal;
 import dev.stator.model.table.PartitionDescriptor;
@@ -182,6 +183,14 @@ public interface OperationContext {
     default long roundTripNanos() {
         return 0;
     }
+
+    /**
+     * Takes memory for what the operation keeps of a search's pages. The router does so for all
+     * else.
+     *
+     * @throws ApiException if there is none
+     */
+    default void reserve(long bytes) {}
 
     /** Goes on after a pause, unless the request has ended by then. */
     void after(long nanos, Runnable then);

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches a vector index (API reference, SearchVectors). It reads all entries with the HASH value,
@@ -64,7 +65,17 @@ final class SearchVectorsOperation {
     private static final List<KeyRange> SEGMENTS =
             KeyRange.splitEvenly(InitialPartitions.ON_DEMAND_COUNT);
 
-    private record Found(Item item, int sizeBytes) {}
+    private static final class Found {
+        private final int sizeBytes;
+
+        /** Null once it and the nearer ones are too large for an answer. */
+        private @Nullable Item item;
+
+        Found(Item item, int sizeBytes) {
+            this.item = item;
+            this.sizeBytes = sizeBytes;
+        }
+    }
 
     private final SearchVectorsRequest request;
     private final OperationContext context;
@@ -78,6 +89,7 @@ final class SearchVectorsOperation {
     private final Nearest<Found> nearest;
     private long entries;
     private long entryBytes;
+    private long reservedBytes;
 
     static void start(SearchVectorsRequest request, OperationContext context) {
         new ExpressionForm()
@@ -238,24 +250,40 @@ final class SearchVectorsOperation {
             VectorSearch.Rank rank = ranking.ranks().get(i);
             nearest.offer(new Found(page.items().get(i), rank.sizeBytes()), rank.distance());
         }
+        holdWhatFits();
         return ranking.next();
     }
 
-    private void answer() {
-        List<Nearest.Neighbor<Found>> found = nearest.inOrder();
-        if (found.stream().mapToLong(each -> each.value().sizeBytes()).sum() > RESPONSE_BYTES_MAX) {
+    /** Memory is taken for the most that is held at once, since nearer items replace others. */
+    private void holdWhatFits() {
+        long bytes = 0;
+        for (Nearest.Neighbor<Found> each : nearest.inOrder()) {
+            bytes += each.value().sizeBytes;
+            if (bytes > RESPONSE_BYTES_MAX) {
+                each.value().item = null;
+            }
+        }
+        long more = Math.min(bytes, RESPONSE_BYTES_MAX) - reservedBytes;
+        if (more > 0) {
+            context.reserve(more);
+            reservedBytes += more;
+        }
+    }
+
+    private SearchVectorsResponse.Result resultOf(Nearest.Neighbor<Found> found) {
+        Item item = found.value().item;
+        if (item == null) {
             throw ApiException.validation(
                     "The search results exceed 16 MB. Lower TopK, or name fewer attributes in"
                             + " ProjectionExpression");
         }
+        return new SearchVectorsResponse.Result(item, index.distance().scoreOf(found.distance()));
+    }
+
+    private void answer() {
         context.answer(
                 new SearchVectorsResponse(
-                        found.stream()
-                                .map(each ->
-                                        new SearchVectorsResponse.Result(
-                                                each.value().item(),
-                                                index.distance().scoreOf(each.distance())))
-                                .toList(),
+                        nearest.inOrder().stream().map(this::resultOf).toList(),
                         index.attribute(),
                         dimensions,
                         request.returnConsumedCapacity() == ReturnConsumedCapacity.NONE
