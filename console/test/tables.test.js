@@ -1,8 +1,8 @@
 // Creating a table, and changing its settings and indexes, in Chromium.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { api, createTable, press, see, until, visit } from './browser.js';
-import { answer, closed, described, fill, intercept, page, putAll, refuse } from './data.js';
+import { api, createTable, press, see, type, until, visit } from './browser.js';
+import { answer, closed, column, described, fill, intercept, page, putAll, refuse } from './data.js';
 
 const TableName = 'orders';
 const policy = (Resource) =>
@@ -185,6 +185,84 @@ test('a global index is created, queried by all its key attributes, changed and 
   await row.getByText('Delete').click();
   await confirm('Delete index', 'places');
   await until(async () => !(await index('places')));
+});
+
+test('vector indexes are created, find the items near an item, and are deleted', async () => {
+  await visit(page, 'tables');
+  await press(page, 'Create table');
+  await fill({ 'Table name': 'points', 'Partition key': 'id' });
+  await page.locator('summary').getByText('Vector indexes').click();
+  await press(page, 'Add vector index');
+  await fill({ 'Vector attribute': 'at', Dimensions: '2', Distance: 'Dot product' });
+  await press(page, 'Create table');
+  await see(page, 'There are no items yet');
+  assert.equal(await page.locator('option', { hasText: 'at-index' }).count(), 0);
+  const point = (id, at, owner) => ({
+    id: { S: id },
+    at: at && { L: at.map((n) => ({ N: `${n}` })) },
+    owner: owner && { S: owner },
+  });
+  await putAll('points', [
+    point('a', [1, 0], 'me'),
+    point('b', [4, 4], 'me'),
+    point('c', [2, 0], 'me'),
+    point('d', [3, 0]),
+    point('e'),
+  ]);
+
+  await visit(page, 'tables/points/indexes');
+  await press(page, 'Create vector index');
+  await fill({ 'Vector attribute': 'at', Dimensions: '2', Distance: 'Euclidean', 'Partition key': 'owner' });
+  await press(page, 'Add filter attribute');
+  await fill({ 'Filter attribute': 'year', Type: 'Number', 'Index name': 'owned', 'Attribute proj': 'Only keys' });
+  await press(page, 'Create index');
+  const row = page.getByRole('row').filter({ hasText: 'owned' });
+  await row.getByText('Active').waitFor();
+  assert.deepEqual((await row.locator('td').allTextContents()).slice(2, 6), [
+    'at2 dimensions, Euclidean',
+    'owner S',
+    'year N',
+    'Only keys',
+  ]);
+
+  const open = (id) =>
+    page
+      .getByRole('row')
+      .filter({ has: page.getByText(id, { exact: true }) })
+      .getByText('Open')
+      .click();
+  const findNearest = () => page.getByRole('link', { name: 'Find nearest items' }).click();
+  const ranks = (ids) => until(async () => (await column(3)).join('') === ids);
+  const everyPoint = { TableName: 'points', IndexName: 'at-index', SearchVector: [{ N: '1' }, { N: '0' }], TopK: 9 };
+  await until(async () => (await api('SearchVectors', everyPoint)).SearchResults.length === 4);
+  await visit(page, 'tables/points/items');
+  await open('e');
+  await findNearest();
+  await see(page, 'This item is not in the index at-index. It needs the attribute "at" as a list of 2 numbers');
+  await press(page, 'Back to items');
+  await open('d');
+  await findNearest();
+  await ranks('bdca');
+  await fill({ 'Vector index': 'owned' });
+  await see(page, 'It needs the attribute "owner" with the type S');
+  await page.goBack();
+  await open('a');
+  await type(page, 'an edit');
+  await findNearest();
+  await answer('Discard');
+  await closed();
+  await fill({ 'Vector index': 'owned' });
+  await ranks('acb');
+  assert.deepEqual((await column(2)).map(Number), [0, 1, 5]);
+  await intercept('SearchVectors', (route) => refuse(route, 'too many vectors'));
+  await press(page, 'Search again');
+  await see(page, 'too many vectors');
+
+  await visit(page, 'tables/points/indexes');
+  await row.getByText('Delete').click();
+  await confirm('Delete index', 'owned');
+  await row.waitFor({ state: 'detached' });
+  assert.equal((await described('points')).VectorIndexes.length, 1);
 });
 
 test('a dialog of settings asks before it drops a change, and only then', async () => {

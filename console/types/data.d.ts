@@ -32,14 +32,24 @@ interface HasThroughput {
   WarmThroughput?: { ReadUnitsPerSecond?: number; WriteUnitsPerSecond?: number };
 }
 
-interface Index extends HasThroughput {
+interface AnyIndex {
   IndexName: string;
-  KeySchema: KeySchema;
   Projection: { ProjectionType: string; NonKeyAttributes?: string[] };
   IndexStatus?: string;
   Backfilling?: boolean;
   ItemCount?: number;
   IndexSizeBytes?: number;
+}
+
+interface Index extends AnyIndex, HasThroughput {
+  KeySchema: KeySchema;
+}
+
+interface VectorIndex extends AnyIndex {
+  VectorAttribute: { AttributeName: string };
+  Dimensions: number;
+  DistanceFunction: string;
+  SearchSchema?: { AttributeName: string; SearchSchemaElementType: 'HASH' | 'INLINE_FILTER' }[];
 }
 
 interface Table extends HasThroughput {
@@ -54,6 +64,7 @@ interface Table extends HasThroughput {
   BillingModeSummary?: { BillingMode: string };
   GlobalSecondaryIndexes?: Index[];
   LocalSecondaryIndexes?: Index[];
+  VectorIndexes?: VectorIndex[];
   StreamSpecification?: { StreamEnabled: boolean; StreamViewType: string };
   LatestStreamArn?: string;
   DeletionProtectionEnabled?: boolean;
@@ -124,6 +135,7 @@ interface DataAnswers {
   Scan: ItemPage;
   Query: ItemPage;
   ExecuteStatement: ItemPage;
+  SearchVectors: { SearchResults?: { Item: Item; Score: number }[] };
   GetItem: { Item?: Item };
   PutItem: object;
   UpdateItem: object;

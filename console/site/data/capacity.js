@@ -26,7 +26,9 @@ const SETTLE_PAUSE_MILLIS = 200;
 /** @param {Table} table */
 export const isSettled = (table) =>
   table.TableStatus === 'ACTIVE' &&
-  (table.GlobalSecondaryIndexes ?? []).every((index) => index.IndexStatus === 'ACTIVE');
+  [...(table.GlobalSecondaryIndexes ?? []), ...(table.VectorIndexes ?? [])].every(
+    (index) => index.IndexStatus === 'ACTIVE',
+  );
 
 /**
  * Waits until a table takes the next change.

@@ -17,11 +17,13 @@ import {
 } from './index-form.js';
 import { definitionsOf, keyFields, keySchemaOf, NAME_RULE, NO_KEY } from './keys.js';
 import { SETTINGS } from './settings.js';
+import { NEW_VECTOR_INDEX, searchAttributes, VECTOR_INDEXES_MAX, vectorFields, vectorMembers } from './vector-form.js';
 
 /** @import {IndexDraft} from './index-form.js' */
 /** @import {KeyDraft} from './keys.js' */
 /** @import {Setting} from './settings.js' */
-/** @typedef {{name: string, partition: KeyDraft, sort: KeyDraft, indexes: IndexDraft[], values: any[]}} TableDraft */
+/** @import {VectorDraft} from './vector-form.js' */
+/** @typedef {{name: string, partition: KeyDraft, sort: KeyDraft, indexes: IndexDraft[], vectors: VectorDraft[], values: any[]}} TableDraft */
 
 /** @type {TableDraft} */
 const BLANK = {
@@ -29,6 +31,7 @@ const BLANK = {
   partition: NO_KEY,
   sort: NO_KEY,
   indexes: [],
+  vectors: [],
   values: SETTINGS.map((setting) => setting.initial),
 };
 
@@ -47,9 +50,15 @@ function requestOf(draft) {
   return {
     TableName: draft.name,
     KeySchema: keySchemaOf([draft.partition], [draft.sort]),
-    AttributeDefinitions: definitionsOf([draft.partition, draft.sort, ...draft.indexes.flatMap(keysOfIndex)]),
+    AttributeDefinitions: definitionsOf([
+      draft.partition,
+      draft.sort,
+      ...draft.indexes.flatMap(keysOfIndex),
+      ...draft.vectors.flatMap(searchAttributes),
+    ]),
     GlobalSecondaryIndexes: indexes(false),
     LocalSecondaryIndexes: indexes(true),
+    VectorIndexes: draft.vectors.length > 0 ? draft.vectors.map(vectorMembers) : undefined,
     ...Object.assign({}, ...SETTINGS.map((setting, at) => setting.members?.(draft.values[at]))),
   };
 }
@@ -82,6 +91,21 @@ function indexSection(draft, onChange) {
       button('Add local index', add(true), { disabled: locals >= LOCAL_INDEXES_MAX || !draft.sort.name }),
     ),
     hint('A local index needs a table with a sort key, and cannot be added later.'),
+  ]);
+}
+
+/** @param {TableDraft} draft @param {(indexes: VectorDraft[]) => void} onChange */
+function vectorSection(draft, onChange) {
+  const { vectors } = draft;
+  const add = () => onChange([...vectors, NEW_VECTOR_INDEX]);
+  return section('Vector indexes', vectors.length || 'None', [
+    eachOf(
+      vectors,
+      onChange,
+      (index, change, remove) =>
+        html`<fieldset><legend>Vector index</legend>${vectorFields(index, change, ownerOf(draft))} ${fields(remove)}</fieldset>`,
+    ),
+    fields(button('Add vector index', add, { disabled: vectors.length >= VECTOR_INDEXES_MAX })),
   ]);
 }
 
@@ -126,7 +150,7 @@ export function CreateTable({ onClose }) {
           form.text('Table name', 'name', NAME_RULE),
           keyFields('Partition key', draft.partition, form.set('partition'), { required: true }),
           keyFields('Sort key', draft.sort, form.set('sort'), { required: false }),
-          html`<div class="sections">${indexSection(draft, form.set('indexes'))}${sections}</div>`,
+          html`<div class="sections">${indexSection(draft, form.set('indexes'))}${vectorSection(draft, form.set('vectors'))}${sections}</div>`,
         ],
     verb: pending ? 'Retry' : 'Create table',
     act: create,

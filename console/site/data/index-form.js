@@ -16,6 +16,7 @@ import { keyFields, keySchemaOf, NAME_RULE, NO_KEY } from './keys.js';
  * @property {import('./capacity.js').Capacity} capacity its mode does not count
  * @property {import('./capacity.js').Units} warm
  */
+/** @typedef {Pick<IndexDraft, 'name' | 'projection' | 'included'>} CommonDraft What every kind of index has. */
 /** @typedef {{mode: string, keys: KeyDraft[]}} Owner The table's capacity mode and key attributes, its partition key first. */
 
 export const GLOBAL_INDEXES_MAX = 20;
@@ -39,9 +40,33 @@ export const newIndex = (isLocal) => ({
 /** @param {IndexDraft} index */
 export const keysOfIndex = (index) => [...index.partition, ...index.sort].filter((key) => key.name);
 
-/** @param {IndexDraft} index */
-const suggestedName = (index) =>
-  [...keysOfIndex(index).map(({ name }) => name.replace(/[^\w.-]/g, '_')), 'index'].join('-').slice(-255);
+/** @param {{name: string}[]} attributes */
+const suggestedName = (attributes) =>
+  [...attributes.map(({ name }) => name.replace(/[^\w.-]/g, '_')), 'index'].filter(Boolean).join('-').slice(-255);
+
+/**
+ * @template {CommonDraft} D
+ * @param {D} index @param {(index: D) => void} onChange @param {{name: string}[]} attributes give the default name
+ */
+export function commonFields(index, onChange, attributes) {
+  const form = formOf(/** @type {CommonDraft} */ (index), (changed) => onChange({ ...index, ...changed }));
+  return [
+    fields(
+      form.text('Index name', 'name', { ...NAME_RULE, required: false, placeholder: suggestedName(attributes) }),
+      form.select('Attribute projections', 'projection', PROJECTIONS),
+    ),
+    index.projection === 'INCLUDE' && form.lines('Attributes to include, one per line', 'included', 3),
+  ];
+}
+
+/** @param {CommonDraft} index @param {{name: string}[]} attributes give the default name */
+export const commonMembers = (index, attributes) => ({
+  IndexName: index.name || suggestedName(attributes),
+  Projection: {
+    ProjectionType: index.projection,
+    NonKeyAttributes: index.projection === 'INCLUDE' ? index.included.split('\n').filter(Boolean) : undefined,
+  },
+});
 
 /** @param {IndexDraft} index @param {(index: IndexDraft) => void} onChange @param {Owner} owner */
 export function indexFields(index, onChange, { mode, keys: known }) {
@@ -63,11 +88,7 @@ export function indexFields(index, onChange, { mode, keys: known }) {
   return [
     key('Partition key', 'partition'),
     key('Sort key', 'sort'),
-    fields(
-      form.text('Index name', 'name', { ...NAME_RULE, required: false, placeholder: suggestedName(index) }),
-      form.select('Attribute projections', 'projection', PROJECTIONS),
-    ),
-    index.projection === 'INCLUDE' && form.lines('Attributes to include, one per line', 'included', 3),
+    commonFields(index, onChange, keysOfIndex(index)),
     !index.isLocal && [
       throughputFields({ ...index.capacity, mode }, form.set('capacity')),
       WARM_THROUGHPUT.fields(index.warm, form.set('warm')),
@@ -77,11 +98,7 @@ export function indexFields(index, onChange, { mode, keys: known }) {
 
 /** @param {IndexDraft} index @param {Owner} owner */
 export const indexMembers = (index, { mode, keys }) => ({
-  IndexName: index.name || suggestedName(index),
+  ...commonMembers(index, keysOfIndex(index)),
   KeySchema: keySchemaOf(index.isLocal ? [keys[0]] : index.partition, index.sort),
-  Projection: {
-    ProjectionType: index.projection,
-    NonKeyAttributes: index.projection === 'INCLUDE' ? index.included.split('\n').filter(Boolean) : undefined,
-  },
   ...(index.isLocal ? {} : { ...throughputMembers({ ...index.capacity, mode }), ...warmMembers(index.warm) }),
 });

@@ -4,6 +4,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { deleteAll } from '../items/batches.js';
 import { ItemDialog, StoredItemDialog } from '../items/item-dialog.js';
 import { itemGrid } from '../items/item-grid.js';
+import { NearestItems } from '../items/nearest.js';
 import { addressOfPlace, placeIn } from '../items/place.js';
 import { SearchForm } from '../items/search-form.js';
 import { readPage, shownKeys } from '../items/search.js';
@@ -80,8 +81,7 @@ function ItemList({ table, page, earlier, move, onDelete }) {
     () =>
       current &&
       itemGrid(current.items, shownKeys(table, current.place.search), (row) => open.current(row), whyEmpty(current), {
-        selected,
-        onChange: setChosen,
+        selection: { selected, onChange: setChosen },
       }),
     [current, chosen],
   );
@@ -128,7 +128,7 @@ function Explorer({ table, place, earlier }) {
     page.reload();
   };
   const onDone = (/** @type {string} */ text) => (setMessage(text), page.reload());
-  const editing = { key: JSON.stringify(item), table, onDone, onClose: () => move({ item: undefined }) };
+  const editing = { key: JSON.stringify(item), table, place, onDone, onClose: () => move({ item: undefined }) };
   return html`
     ${h(SearchForm, { table, shown: search, onRun })}
     ${message && page.error === undefined && notice(message, 'good')}
@@ -142,7 +142,10 @@ function Explorer({ table, place, earlier }) {
 export default function Items({ table }) {
   const { parameters, memory } = useAddress();
   try {
-    return h(Explorer, { table, place: placeIn(parameters), earlier: memory ?? [] });
+    const place = placeIn(parameters);
+    return place.near
+      ? h(NearestItems, { table, place, near: place.near })
+      : h(Explorer, { table, place, earlier: memory ?? [] });
   } catch (error) {
     return html`${failure(`This address is not valid. ${error instanceof Error ? error.message : error}`)}
       <p><a href="#/tables/${table.TableName}/items">Show all items</a></p>`;

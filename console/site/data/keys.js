@@ -1,5 +1,5 @@
 // The keys of tables and indexes.
-import { KEY_TYPES, keyType, quoted } from '../items/values.js';
+import { KEY_TYPES, keyNames, keyType, quoted } from '../items/values.js';
 import { fields, formOf } from '../ui/form.js';
 import { visible } from '../ui/format.js';
 import { html } from '../ui/html.js';
@@ -11,13 +11,14 @@ export const NAME_RULE = { required: true, pattern: '[\\w.\\-]{3,255}', title: '
 export const NO_KEY = { name: '', type: 'S' };
 
 /** @param {Table} table @param {KeySchema} schema @param {'HASH' | 'RANGE'} [kind] */
-export function keySummary(table, schema, kind) {
-  const chips = schema
-    .filter(({ KeyType }) => KeyType === (kind ?? KeyType))
-    .map(
-      ({ AttributeName: name }) =>
-        html`<span class="chip"><bdi>${visible(name, 40)}</bdi> <small>${keyType(table, name)}</small></span>`,
-    );
+export const keySummary = (table, schema, kind) =>
+  attributeChips(table, keyNames(schema.filter(({ KeyType }) => KeyType === (kind ?? KeyType))));
+
+/** @param {Table} table @param {string[]} names of attributes that the table defines */
+export function attributeChips(table, names) {
+  const chips = names.map(
+    (name) => html`<span class="chip"><bdi>${visible(name, 40)}</bdi> <small>${keyType(table, name)}</small></span>`,
+  );
   return chips.length > 0 ? chips : '–';
 }
 

@@ -86,7 +86,11 @@ function TableList() {
     { title: 'Status', cell: described((table) => status(table.TableStatus), true) },
     { title: 'Partition key', cell: described((table) => keySummary(table, table.KeySchema, 'HASH')) },
     { title: 'Sort key', cell: described((table) => keySummary(table, table.KeySchema, 'RANGE')) },
-    { title: 'Indexes', kind: 'number', cell: described((table) => indexesOf(table).length) },
+    {
+      title: 'Indexes',
+      kind: 'number',
+      cell: described((table) => indexesOf(table).length + (table.VectorIndexes?.length ?? 0)),
+    },
     { title: 'Capacity', cell: described((table) => CAPACITY.summary(capacityOf({ table }))) },
     { title: 'Items', kind: 'number', cell: described((table) => count(table.ItemCount)) },
     { title: 'Size', kind: 'number', cell: described((table) => bytes(table.TableSizeBytes)) },

@@ -9,6 +9,7 @@ import { useAction, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { button, choice, failure, notice } from '../ui/parts.js';
 import { readFile } from './files.js';
+import { addressOfPlace } from './place.js';
 import {
   attribute,
   fitsPlainJson,
@@ -22,6 +23,7 @@ import {
   quoted,
 } from './values.js';
 
+/** @import {Place} from './place.js' */
 /** @import {Notation} from './values.js' */
 
 /** @param {Promise<unknown>} write @param {string} message says what a failed condition means */
@@ -125,10 +127,10 @@ async function recognize(table, { text, notation }) {
   }
 }
 
-/** @typedef {{table: Table, onDone: (message: string) => void, onClose: () => void}} ItemProps */
+/** @typedef {{table: Table, place: Place, onDone: (message: string) => void, onClose: () => void}} ItemProps */
 
 /** @param {ItemProps & {stored?: Item}} props */
-export function ItemDialog({ table, stored, onDone, onClose }) {
+export function ItemDialog({ table, place, stored, onDone, onClose }) {
   const keys = keyNames(table.KeySchema);
   const original = stored ?? blank(table);
   const [draft, setDraft] = useState(() => {
@@ -179,7 +181,11 @@ export function ItemDialog({ table, stored, onDone, onClose }) {
     isEdited: draft.text !== draft.unedited,
     isDangerous: deletes,
     isWide: true,
-    more: stored && button(deletes ? 'Keep' : 'Delete', () => setDeletes(!deletes)),
+    more: stored && [
+      button(deletes ? 'Keep' : 'Delete', () => setDeletes(!deletes)),
+      Boolean(table.VectorIndexes?.length) &&
+        html`<a class="button" href=${addressOfPlace(table, { ...place, item: undefined, near: pick(stored, keys) })}>Find nearest items</a>`,
+    ],
     onClose,
   });
 }

@@ -31,9 +31,9 @@ export const valueCell = (value) =>
  * @param {string[]} keys
  * @param {((item: Item) => void) | undefined} open
  * @param {string} whenEmpty
- * @param {Selection} [selection] gives each row a checkbox
+ * @param {{selection?: Selection, scores?: Map<Item, number>}} [more] give each row a checkbox, or its score in a search
  */
-export function itemGrid(items, keys, open, whenEmpty, selection) {
+export function itemGrid(items, keys, open, whenEmpty, { selection, scores } = {}) {
   const others = [...new Set(items.flatMap(Object.keys))].filter((name) => !keys.includes(name)).sort();
   const names = [...keys, ...others];
   /** @type {import('../ui/grid.js').Column<Item>[]} */
@@ -41,6 +41,9 @@ export function itemGrid(items, keys, open, whenEmpty, selection) {
     title: html`<bdi class="value ${keys.includes(name) ? 'key' : ''}">${visible(name, 60)}</bdi>`,
     cell: (item) => valueCell(attribute(item, name)),
   }));
+  if (scores) {
+    columns.unshift({ title: 'Score', cell: (item) => scores.get(item)?.toPrecision(6) });
+  }
   const opener = {
     title: selection ? selector('Select all items', items, selection) : html`<span class="hidden">Open</span>`,
     cell: (/** @type {Item} */ item) => [

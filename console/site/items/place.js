@@ -9,6 +9,8 @@ import { parseItem } from './values.js';
  * @property {number} page from 1
  * @property {Item} [after] the key after which the page begins
  * @property {Item | 'new'} [item] the key of the open item
+ * @property {Item} [near] the key of the item whose nearest items are shown instead of the page
+ * @property {string} [vectorIndex] in which they are sought; by default the first
  */
 
 /** A global index has four attributes in each of its two keys, at most. */
@@ -18,7 +20,7 @@ const KEYS_MAX = 8;
 const rowsText = (rows) => (rows.length > 0 ? JSON.stringify(rows) : undefined);
 
 /** @param {Table} table @param {Place} place */
-export function addressOfPlace(table, { search, page, after, item }) {
+export function addressOfPlace(table, { search, page, after, item, near, vectorIndex }) {
   const isQuery = search.operation === 'Query';
   return addressOf(`#/tables/${table.TableName}/items`, {
     index: search.index,
@@ -28,6 +30,8 @@ export function addressOfPlace(table, { search, page, after, item }) {
     size: search.pageSize === FULL_SCAN.pageSize ? undefined : search.pageSize,
     page: after && String(page),
     after: after && JSON.stringify(after),
+    near: near && JSON.stringify(near),
+    vectorIndex: near && vectorIndex,
     item: typeof item === 'object' ? JSON.stringify(item) : item,
   });
 }
@@ -57,7 +61,9 @@ function rowsIn(text, width, rowsMax) {
  * @returns {Place}
  */
 export function placeIn(parameters) {
-  const [index, query, after, item] = ['index', 'query', 'after', 'item'].map((name) => parameters.get(name));
+  const [index, query, after, item, near] = ['index', 'query', 'after', 'item', 'near'].map((name) =>
+    parameters.get(name),
+  );
   if (index && !/^[\w.-]{3,255}$/.test(index)) {
     throw new Error(`"${index}" is not the name of an index.`);
   }
@@ -82,6 +88,8 @@ export function placeIn(parameters) {
     },
     page: after ? Math.max(2, parseInt(parameters.get('page') ?? '') || 2) : 1,
     after: after ? parseItem(after, 'typed') : undefined,
+    near: near ? parseItem(near, 'typed') : undefined,
+    vectorIndex: parameters.get('vectorIndex') ?? undefined,
     item: item === 'new' ? item : item ? parseItem(item, 'typed') : undefined,
   };
 }
