@@ -51,7 +51,8 @@ await assert.rejects(client.send(new CreateTableCommand(definition)), ResourceIn
 
 const names = [];
 for await (const page of paginateListTables({ client, pageSize: 1 }, {})) names.push(...page.TableNames);
-assert.deepEqual(names, [TableName]);
+// The server may also have the tables of vectors.js.
+assert.deepEqual(names.filter((name) => !name.startsWith('vectors')), [TableName]);
 
 const item = {
   pk: 'all',

@@ -22,12 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaScriptClientsTest {
     private static final Path PACKAGES = Path.of("target", "javascript").toAbsolutePath();
-    private static final List<String> FILES = List.of("package.json", "sdk.js", "admin.js");
+    private static final List<String> FILES =
+            List.of("package.json", "sdk.js", "admin.js", "vectors.js");
 
     private final Stator stator;
+    private final Path buckets;
 
     JavaScriptClientsTest(@TempDir Path directory) throws Exception {
         stator = Stator.start(directory);
+        buckets = directory.resolve("buckets");
     }
 
     @AfterAll
@@ -64,6 +67,11 @@ class JavaScriptClientsTest {
     @Test
     void theSdkWritesReadsPagesAndWaits() throws Exception {
         runs("sdk.js");
+    }
+
+    @Test
+    void theSdkCreatesSearchesAndRestoresVectorIndexes() throws Exception {
+        runs("vectors.js", buckets.toString());
     }
 
     private String runExample(String name) throws Exception {
