@@ -323,6 +323,9 @@ public final class FeatureLevel {
                     AdminRequest.RestoreCluster _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
+            case AdminRequest.StartTransfer start
+                    when !start.table().schema().vectorIndexes().isEmpty() ->
+                    new AdminResponse.Failed(notYet(VECTOR_INDEXES));
             case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

@@ -32,6 +32,9 @@ final class MessageLevels {
     }
 
     static int levelOf(AdminRequest.StartTransfer start) {
+        if (!start.table().schema().vectorIndexes().isEmpty()) {
+            return FeatureLevel.VECTOR_INDEXES; // An older node would create ordinary indexes.
+        }
         TransferSpec spec = start.spec();
         return spec.path().hasSpareSlashes() || !spec.equals(spec.withoutTableKey())
                 ? FeatureLevel.TRANSFERS_AS_SENT
