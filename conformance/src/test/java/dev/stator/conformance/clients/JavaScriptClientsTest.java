@@ -89,6 +89,20 @@ class JavaScriptClientsTest {
     }
 
     @Test
+    void theManualsExampleFindsTheNearestVector() throws Exception {
+        String example =
+                Files.readString(Path.of("../docs/use/vectors.md")).split("```(js)?", -1)[1];
+        assertThat(example).contains("http://localhost:8000");
+        Files.writeString(
+                PACKAGES.resolve("search.mjs"),
+                example.replace("http://localhost:8000", stator.endpoint().toString())
+                        .replace("colors", "vectors-of-colors"));
+
+        assertThat(Installed.run(PACKAGES, List.of("node", "search.mjs")).output())
+                .contains("red 50\n");
+    }
+
+    @Test
     void theExampleRuns() throws Exception {
         assertThat(runExample("orders.mjs")).contains("total: { N: '3' }");
     }

@@ -26,8 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+import software.amazon.awssdk.services.dynamodb.model.SearchSchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.VectorIndex;
 
 /**
  * Recovers the directories of {@link ReleasedDirectoryTest}: half of their items are in the WAL
@@ -123,6 +127,76 @@ class RecoverTest {
                                     assertThat(e.failure())
                                             .isInstanceOf(StartFailure.DirectoryInUse.class));
         }
+    }
+
+    @Test
+    void aRecoveredTableHasItsVectorIndex() throws Exception {
+        AttributeValue one = AttributeValue.fromN("1");
+        try (Stator stator = Stator.start(root.resolve("old"));
+                DynamoDbClient client = stator.client()) {
+            client.createTable(table ->
+                    table.tableName("points")
+                            .billingMode("PAY_PER_REQUEST")
+                            .keySchema(
+                                    KeySchemaElement.builder()
+                                            .attributeName("id")
+                                            .keyType("HASH")
+                                            .build())
+                            .attributeDefinitions(
+                                    Stream.of("id", "kind")
+                                            .map(name ->
+                                                    AttributeDefinition.builder()
+                                                            .attributeName(name)
+                                                            .attributeType("N")
+                                                            .build())
+                                            .toList())
+                            .vectorIndexes(byKind()));
+            client.waiter().waitUntilTableExists(it -> it.tableName("points"));
+            client.putItem(it ->
+                    it.tableName("points")
+                            .item(
+                                    Map.of(
+                                            "id",
+                                            one,
+                                            "kind",
+                                            one,
+                                            "v",
+                                            AttributeValue.fromL(List.of(one)))));
+        }
+        try (Stator stator = Stator.start(root.resolve("new"));
+                DynamoDbClient client = stator.client()) {
+            var target =
+                    new TargetCluster(
+                            tools(), List.of("--endpoint=" + stator.endpoint()), List.of(), false);
+            assertThat(recover(List.of(root.resolve("old")), Optional.empty(), Optional.of(target)))
+                    .as("%s", lines)
+                    .isTrue();
+
+            var found =
+                    client.searchVectors(it ->
+                            it.tableName("points")
+                                    .indexName("near")
+                                    .topK(1)
+                                    .searchVector(AttributeValue.fromN("4"))
+                                    .searchConditionExpression("kind = :k")
+                                    .expressionAttributeValues(Map.of(":k", one)));
+            assertThat(found.searchResults().getFirst().score()).isEqualTo(3);
+        }
+    }
+
+    private static VectorIndex byKind() {
+        return VectorIndex.builder()
+                .indexName("near")
+                .vectorAttribute(it -> it.attributeName("v"))
+                .dimensions(1L)
+                .distanceFunction("EUCLIDEAN")
+                .projection(it -> it.projectionType("ALL"))
+                .searchSchema(
+                        SearchSchemaElement.builder()
+                                .attributeName("kind")
+                                .searchSchemaElementType("HASH")
+                                .build())
+                .build();
     }
 
     private static List<String> tools() {

@@ -31,7 +31,7 @@ final class FuzzTables {
                     "{\"pk\":{\"S\":\"a\"},\"sk\":{\"N\":\"1\"},\"color\":{\"S\":\"red\"},\"n\":{\"N\":\"5\"},\"t\":{\"S\":\"text\"},"
                             + "\"ss\":{\"SS\":[\"x\",\"y\"]},\"ns\":{\"NS\":[\"1\",\"2.5\"]},\"l\":{\"L\":[{\"S\":\"z\"},{\"N\":\"0\"}]},"
                             + "\"m\":{\"M\":{\"a\":{\"S\":\"deep\"},\"b\":{\"M\":{\"c\":{\"N\":\"1\"}}}}}}",
-                    "{\"pk\":{\"S\":\"b\"},\"sk\":{\"N\":\"2\"},\"color\":{\"S\":\"blue\"}}",
+                    "{\"pk\":{\"S\":\"b\"},\"sk\":{\"N\":\"2\"},\"color\":{\"S\":\"blue\"},\"point\":{\"L\":[{\"N\":\"1\"},{\"N\":\"0.5\"}]}}",
                     "{\"pk\":{\"S\":\"c\"},\"sk\":{\"N\":\"3\"},\"flag\":{\"BOOL\":true}}");
 
     private final Names names;
@@ -81,6 +81,9 @@ final class FuzzTables {
         return ("{\"TableName\":\"%s\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":[{\"AttributeName\":\"pk\",\"AttributeType\":\"S\"},"
                         + "{\"AttributeName\":\"sk\",\"AttributeType\":\"N\"},{\"AttributeName\":\"color\",\"AttributeType\":\"S\"}],"
                         + "\"KeySchema\":[{\"AttributeName\":\"pk\",\"KeyType\":\"HASH\"},{\"AttributeName\":\"sk\",\"KeyType\":\"RANGE\"}],"
+                        + "\"VectorIndexes\":[{\"IndexName\":\"near\",\"VectorAttribute\":{\"AttributeName\":\"point\"},\"Dimensions\":2,\"DistanceFunction\":\"COSINE\","
+                        + "\"SearchSchema\":[{\"AttributeName\":\"pk\",\"SearchSchemaElementType\":\"HASH\"},{\"AttributeName\":\"sk\",\"SearchSchemaElementType\":\"INLINE_FILTER\"}],"
+                        + "\"Projection\":{\"ProjectionType\":\"ALL\"}}],"
                         + "\"GlobalSecondaryIndexes\":[{\"IndexName\":\"byColor\",\"KeySchema\":[{\"AttributeName\":\"color\",\"KeyType\":\"HASH\"}],"
                         + "\"Projection\":{\"ProjectionType\":\"ALL\"}}]}")
                 .formatted(table);
