@@ -43,8 +43,7 @@ public final class EntryListing {
                         Optional.of(keys),
                         BOUNDS,
                         false,
-                        asked.keyNames(),
-                        Optional.empty()));
+                        asked.keyNames()));
     }
 
     private static EntriesListed listed(ListEntries asked, PartitionResponse.Page page) {

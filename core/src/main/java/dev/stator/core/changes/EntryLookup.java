@@ -79,8 +79,7 @@ public final class EntryLookup {
                         Optional.empty(),
                         new PartitionRequest.PageBounds(1, FeedHost.PAGE_BYTES),
                         false,
-                        List.of(),
-                        Optional.empty()));
+                        List.of()));
     }
 
     private void readNext() {

@@ -79,7 +79,8 @@ final class ItemFetch {
                 request.bounds(),
                 false,
                 request.keyNames(),
-                request.index());
+                request.index(),
+                Optional.empty());
     }
 
     void start(Consumer<PartitionResponse> answer) {

@@ -384,29 +384,6 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             Optional<LocalIndexRead> index,
             Optional<VectorSearch> search)
             implements PartitionRequest<ToRange> {
-        /** A read that is no vector search. */
-        public Range(
-                KeyRange range,
-                boolean forward,
-                boolean consistent,
-                Optional<Condition> filter,
-                Optional<Projection> projection,
-                PageBounds bounds,
-                boolean countOnly,
-                List<String> keyNames,
-                Optional<LocalIndexRead> index) {
-            this(
-                    range,
-                    forward,
-                    consistent,
-                    filter,
-                    projection,
-                    bounds,
-                    countOnly,
-                    keyNames,
-                    index,
-                    Optional.empty());
-        }
 
         @Override
         public Class<ToRange> answerType() {
@@ -432,6 +409,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
                     bounds,
                     countOnly,
                     keyNames,
+                    Optional.empty(),
                     Optional.empty());
         }
 

@@ -72,7 +72,7 @@ final class FakeCluster {
     static final ApiError REFUSED = new ApiError.Validation("too large");
     private static final ApiError UNREACHABLE = new ApiError.ServiceUnavailable("no leader");
 
-    final NavigableMap<String, Table> tables = new TreeMap<>();
+    final NavigableMap<String, FakeTable> tables = new TreeMap<>();
 
     /** By the names of their tables; empty once deleted. */
     private final Map<String, String> policies = new TreeMap<>();
@@ -98,8 +98,6 @@ final class FakeCluster {
     /** How large an item collection may become. */
     static final long COLLECTION_BYTES_MAX = 3 << 20;
 
-    private static final long GROUPS_PER_TABLE = 1_000;
-
     /** When requests arrive. */
     long nowMillis = NOW_MILLIS;
 
@@ -109,60 +107,6 @@ final class FakeCluster {
     int calls;
 
     private long nextTableId = 1;
-
-    /** A table and its items. */
-    static final class Table {
-        TableDescriptor descriptor;
-        private final List<LonePartition> partitions = new ArrayList<>();
-
-        Table(TableDescriptor descriptor, List<KeyRange> ranges) {
-            List<PartitionDescriptor> described = new ArrayList<>();
-            for (KeyRange range : ranges) {
-                long group = descriptor.id().value() * GROUPS_PER_TABLE + described.size();
-                described.add(new PartitionDescriptor(group, range, group, List.of()));
-                partitions.add(new LonePartition(descriptor, range));
-            }
-            this.descriptor = descriptor.withPartitions(described);
-        }
-
-        private LonePartition partitionOf(PlacementKey key) {
-            for (LonePartition partition : partitions) {
-                if (partition.range.contains(key)) {
-                    return partition;
-                }
-            }
-            throw new AssertionError("no partition of " + key);
-        }
-
-        /** All items in the order of their placement. */
-        List<Item> items() {
-            List<Item> items = new ArrayList<>();
-            for (LonePartition partition : partitions) {
-                KeyRange rest = partition.range;
-                Optional<Item> last;
-                do {
-                    PartitionRequest.Range all =
-                            new PartitionRequest.Range(
-                                    rest,
-                                    true,
-                                    true,
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    new PartitionRequest.PageBounds(1_000, 1 << 20),
-                                    false,
-                                    descriptor.key().names());
-                    PartitionResponse.Page page = (PartitionResponse.Page) partition.call(all);
-                    items.addAll(page.items());
-                    last = page.lastKey();
-                    if (last.isPresent()) {
-                        PlacementKey next = descriptor.key().placementKey(last.get()).next();
-                        rest = new KeyRange(next, rest.to());
-                    }
-                } while (last.isPresent());
-            }
-            return items;
-        }
-    }
 
     /** What an operation ended with. */
     sealed interface Ending {
@@ -217,8 +161,8 @@ final class FakeCluster {
         return running.ending;
     }
 
-    Table table(String name) {
-        Table table = tables.get(name);
+    FakeTable table(String name) {
+        FakeTable table = tables.get(name);
         if (table == null) {
             throw new AssertionError("no table " + name);
         }
@@ -227,7 +171,7 @@ final class FakeCluster {
 
     /** The item with a key, read around the operations. */
     Optional<Item> item(String tableName, Item key) {
-        Table table = table(tableName);
+        FakeTable table = table(tableName);
         PlacementKey placed = table.descriptor.key().placementKey(key);
         PartitionRequest.Get get = new PartitionRequest.Get(placed, true, Optional.empty());
         return ((PartitionResponse.Got) table.partitionOf(placed).call(get)).item();
@@ -235,7 +179,7 @@ final class FakeCluster {
 
     /** Puts an item without any check. */
     void put(String tableName, Item item) {
-        Table table = table(tableName);
+        FakeTable table = table(tableName);
         PlacementKey key = table.descriptor.key().placementKey(item);
         table.partitionOf(key)
                 .call(
@@ -250,7 +194,7 @@ final class FakeCluster {
 
     /** Gives a table other settings, and tells its partitions. */
     void redefine(String tableName, TableSettings settings) {
-        Table table = table(tableName);
+        FakeTable table = table(tableName);
         table.descriptor = table.descriptor.withSettings(settings);
         streams.defined(table.descriptor, table.partitions);
     }
@@ -262,7 +206,7 @@ final class FakeCluster {
 
     /** Cuts a table into partitions anew; it must be empty. */
     void partition(String tableName, List<PlacementKey> bounds) {
-        Table table = table(tableName);
+        FakeTable table = table(tableName);
         if (!table.items().isEmpty()) {
             throw new AssertionError(tableName + " is not empty");
         }
@@ -273,7 +217,7 @@ final class FakeCluster {
             from = bound;
         }
         ranges.add(new KeyRange(from, null));
-        tables.put(tableName, new Table(table.descriptor, ranges));
+        tables.put(tableName, new FakeTable(table.descriptor, ranges));
     }
 
     private final class Running extends BindingContext {
@@ -386,7 +330,7 @@ final class FakeCluster {
         public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
             checkLookup(tableName);
             questions.add(() -> {
-                Table table = tables.get(tableName);
+                FakeTable table = tables.get(tableName);
                 then.accept(Optional.ofNullable(table).map(found -> found.descriptor.outline()));
             });
         }
@@ -518,7 +462,7 @@ final class FakeCluster {
     }
 
     private <R extends PartitionResponse.Served> OperationContext.Outcome<R> served(
-            Table table, PlacementKey key, PartitionRequest<R> request) {
+            FakeTable table, PlacementKey key, PartitionRequest<R> request) {
         if (unreachable.contains(key)) {
             return new OperationContext.Outcome.Failed<>(UNREACHABLE, true);
         }
@@ -533,7 +477,7 @@ final class FakeCluster {
                 request.answerType().cast(table.partitionOf(key).call(request)));
     }
 
-    private OperationContext.RangeOutcome range(Table table, PartitionRequest.Range request) {
+    private OperationContext.RangeOutcome range(FakeTable table, PartitionRequest.Range request) {
         if (request.search().isPresent()) {
             return searched.apply(request);
         }
@@ -549,7 +493,7 @@ final class FakeCluster {
     }
 
     /** The table itself, or an index of it as it must be: made of the items there are now. */
-    private Table readOf(Table table, TableId read) {
+    private FakeTable readOf(FakeTable table, TableId read) {
         for (SecondaryIndex.Global index : table.descriptor.schema().globalIndexes()) {
             if (index.placement().id().equals(read)) {
                 return copyOf(table, index);
@@ -559,8 +503,8 @@ final class FakeCluster {
         return table;
     }
 
-    private Table copyOf(Table table, SecondaryIndex.Global index) {
-        Table copy = new Table(table.descriptor, KeyRange.splitEvenly(partitionsPerTable));
+    private FakeTable copyOf(FakeTable table, SecondaryIndex.Global index) {
+        FakeTable copy = new FakeTable(table.descriptor, KeyRange.splitEvenly(partitionsPerTable));
         IndexEntries entries = new IndexEntries(table.descriptor.key(), index);
         for (Item item : table.items()) {
             entries.of(item)
@@ -580,7 +524,7 @@ final class FakeCluster {
     }
 
     private static LonePartition partitionWhereItBegins(
-            Table table, PartitionRequest.Range request) {
+            FakeTable table, PartitionRequest.Range request) {
         if (request.range().isEmpty()) {
             return table.partitions.getFirst();
         }
@@ -623,7 +567,7 @@ final class FakeCluster {
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutNodes _ -> new AdminResponse.Nodes(List.of());
                 case AdminRequest.UpdateTable(String account, String name, var change) -> {
-                    Table table = existing(name);
+                    FakeTable table = existing(name);
                     TableDescriptor changing =
                             TableChanges.apply(table.descriptor, change, NOW_MILLIS);
                     table.descriptor = placed(TableChanges.updated(TableChanges.settled(changing)));
@@ -664,8 +608,8 @@ final class FakeCluster {
         return new AdminResponse.Policy(document, document.map(_ -> POLICY_REVISION));
     }
 
-    private Table existing(String name) {
-        Table table = tables.get(name);
+    private FakeTable existing(String name) {
+        FakeTable table = tables.get(name);
         if (table == null) {
             throw new ApiException(new ApiError.ResourceNotFound(Messages.tableNotFound(name)));
         }
@@ -683,8 +627,8 @@ final class FakeCluster {
                                 wanted.name(),
                                 new TableId(nextTableId++),
                                 NOW_MILLIS));
-        Table table =
-                new Table(
+        FakeTable table =
+                new FakeTable(
                         placed(made.withStatus(TableStatus.ACTIVE)),
                         KeyRange.splitEvenly(partitionsPerTable));
         tables.put(made.name(), table);
@@ -703,7 +647,7 @@ final class FakeCluster {
     }
 
     private AdminResponse delete(String name) {
-        Table table = existing(name);
+        FakeTable table = existing(name);
         TableDescriptor deleted = table.descriptor;
         if (deleted.settings().deletionProtection()) {
             throw ApiException.validation(Messages.DELETION_PROTECTED);

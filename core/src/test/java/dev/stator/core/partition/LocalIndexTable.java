@@ -128,7 +128,8 @@ final class LocalIndexTable {
                 bounds,
                 false,
                 entries(index).keyNames(),
-                Optional.of(new LocalIndexRead(index, fetch)));
+                Optional.of(new LocalIndexRead(index, fetch)),
+                Optional.empty());
     }
 
     // ---- What there must be

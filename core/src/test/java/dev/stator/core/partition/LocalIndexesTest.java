@@ -129,7 +129,8 @@ class LocalIndexesTest {
                         known.bounds(),
                         false,
                         known.keyNames(),
-                        Optional.of(new LocalIndexRead("none", false)));
+                        Optional.of(new LocalIndexRead("none", false)),
+                        Optional.empty());
         assertThat(leader.call(unknown)).isEqualTo(new PartitionResponse.NotHere());
     }
 

@@ -6,7 +6,6 @@ import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,7 @@ public record VectorSchema(
                 .orElseGet(() ->
                         new IndexKeySchema(
                                 List.of(table.partitionKey()),
-                                Stream.ofNullable(table.sortKey()).toList()));
+                                Optional.ofNullable(table.sortKey()).stream().toList()));
     }
 
     /**

@@ -21,7 +21,6 @@ import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ArchiveOrders;
@@ -42,16 +41,11 @@ import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeVisitor;
-import dev.stator.storage.store.CorruptStoreException;
-import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.PartitionStore;
-import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -72,9 +66,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.Shard {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
-
-    /** Decoded items of short attributes take about so many times their stored size. */
-    private static final int DECODED_TIMES = 4;
 
     /** Its lane and account in the {@link ScanLanes}; no key of the store begins like it. */
     private static final long CHANGE_LOG_LANE = Long.MAX_VALUE;
@@ -136,6 +127,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     private volatile double clientLoad;
     private final StorageShard shard;
     private final ShardGets gets;
+    private final ShardScans scans;
     private final Optional<ShardScrub> scrub;
     private final ShardCalls clientCalls;
     private final SplitLimits splitLimits = NodePlan.splitLimits();
@@ -155,6 +147,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
         this.clientCalls = new ShardCalls(node.incomingBytesMax() / 2, this::take, this::send);
         loop.runLast(clientCalls);
         this.gets = new ShardGets(node::store, node::readers, loop, node::fail);
+        this.scans = new ShardScans(node::store, node::readers, loop, node::fail);
         this.scrub =
                 node.scrub().map(shared -> new ShardScrub(node, shared, this::resume, this::copy));
         this.shard = new StorageShard(setup, this, loop.nowNanos());
@@ -471,12 +464,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
         gets.get(key, then, damaged);
     }
 
-    /** The first bytes of a key name its table or index. */
     @Override
     public void readStore(
             ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
-        Read reading = () -> node.readers().deliver(loop, node.store().read(reads), then);
-        node.readers().scan(tableOf(reads.range()), account, () -> read(reading, damaged));
+        scans.scan(reads, account, then, damaged);
     }
 
     @Override
@@ -486,28 +477,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
-        Read reading = () -> node.readers().deliver(loop, scanNow(node.store(), scan), then);
-        node.readers().scan(tableOf(scan.range()), scan.account(), () -> read(reading, damaged));
-    }
-
-    private static long tableOf(StoreRange range) {
-        return ByteBuffer.wrap(Arrays.copyOf(range.from(), Long.BYTES)).getLong();
-    }
-
-    /** Returns what the collector may hold now, in bytes of heap. */
-    private static long scanNow(StoreReader reader, StoreScan scan) throws IOException {
-        long[] bytes = {0};
-        ItemVisitor visitor =
-                (key, value) -> {
-                    bytes[0] += value.length;
-                    return scan.collector().collect(key, value);
-                };
-        if (scan.forward()) {
-            reader.scan(scan.range(), visitor);
-        } else {
-            reader.scanReverse(scan.range(), visitor);
-        }
-        return bytes[0] * DECODED_TIMES;
+        scans.scan(scan, then, damaged);
     }
 
     @Override
@@ -539,7 +509,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
                     long completeFrom = node.changes().read(group, afterLsn, toLsn, visitor);
                     loop.execute(() -> then.accept(completeFrom));
                 };
-        node.readers().scan(CHANGE_LOG_LANE, CHANGE_LOG_LANE, () -> read(reading, _ -> {}));
+        node.readers().scan(CHANGE_LOG_LANE, CHANGE_LOG_LANE, () -> scans.read(reading, _ -> {}));
     }
 
     @Override
@@ -560,7 +530,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
                     node.backlog().read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
                     loop.execute(then);
                 };
-        node.copiers().execute(() -> read(reading, _ -> {}));
+        node.copiers().execute(() -> scans.read(reading, _ -> {}));
     }
 
     private void copy(Read read, Runnable then, Consumer<String> damaged) {
@@ -569,20 +539,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
                     read.run();
                     resume(then);
                 };
-        node.copiers().execute(() -> read(reading, damaged));
-    }
-
-    private void read(Read read, Consumer<String> damaged) {
-        try {
-            read.run();
-        } catch (CorruptStoreException e) {
-            String detail = String.valueOf(e.getMessage());
-            loop.execute(() -> damaged.accept(detail));
-        } catch (IOException e) {
-            node.fail(new UncheckedIOException(e));
-        } catch (RuntimeException | Error e) {
-            node.fail(e);
-        }
+        node.copiers().execute(() -> scans.read(reading, damaged));
     }
 
     @Override
@@ -601,7 +558,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
             @Override
             public void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
-                copy(() -> scanNow(view, scan), then, damaged);
+                copy(() -> ShardScans.scanNow(view, scan), then, damaged);
             }
 
             @Override

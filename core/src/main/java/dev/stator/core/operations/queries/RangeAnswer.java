@@ -83,7 +83,8 @@ public final class RangeAnswer {
                         new PageBounds(read.limit().orElse(Integer.MAX_VALUE), TablePage.MAX_BYTES),
                         countOnly,
                         target.startKeyNames(),
-                        localIndex());
+                        localIndex(),
+                        Optional.empty());
         TablePage.read(
                 context,
                 target.table(),
