@@ -29,13 +29,14 @@ import dev.stator.simulator.global.FaultPlan;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.recovery.RecoveryHistory;
+import dev.stator.simulator.workload.Embeddings;
 import dev.stator.simulator.workload.ExpiringTable;
 import dev.stator.simulator.workload.FinalReading;
 import dev.stator.simulator.workload.IndexClient;
 import dev.stator.simulator.workload.SimulatedTable;
 import dev.stator.simulator.workload.StreamReading;
-import dev.stator.simulator.workload.Tally;
 import dev.stator.simulator.workload.TriggerClient;
+import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -313,7 +314,7 @@ public final class SimulationRun {
         }
         large.ifPresent(all -> all.build(workload));
         cluster.splitUpTo(
-                indexed
+                indexed || workload.vectors().isPresent()
                         ? INDEXED_PARTITIONS_MAX
                         : expiring ? EXPIRING_PARTITIONS_MAX : PARTITIONS_MAX);
         triggers.ifPresent(TriggerClient::start);
@@ -388,6 +389,11 @@ public final class SimulationRun {
         if (indexed) {
             workload.addIndexes();
         }
+        if (options.bug() == PlantedBug.NONE
+                ? Embeddings.areIn(seed) && large.isEmpty()
+                : options.bug() == PlantedBug.KEEP_STALE_VECTORS) {
+            workload.addVectors();
+        }
         if (swarm.transacted()) {
             workload.addTransactions();
         }
@@ -436,6 +442,7 @@ public final class SimulationRun {
             checkers.violations().add("progress", "the items cannot be read at the end");
         }
         throttling.ifPresent(ThrottledHistory::end);
+        workload.vectors().ifPresent(VectorClient::checkAtRest);
         List<IndexClient> walks = workload.walkIndexes();
         simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
         if (!walks.stream().allMatch(IndexClient::done)) {
@@ -564,8 +571,7 @@ public final class SimulationRun {
 
     private Verdict verdict() {
         List<String> summary = new ArrayList<>();
-        Tally tally = workload.tally();
-        summary.add("requests   " + tally);
+        summary.add("requests   " + workload.tally());
         summary.add("faults     " + faults());
         large.ifPresent(all -> summary.addAll(all.figures()));
         summary.add(
@@ -610,6 +616,7 @@ public final class SimulationRun {
                     "expiry     %d items deleted after their time"
                             .formatted(checkers.expiries().expiredItems()));
         }
+        workload.vectors().ifPresent(_ -> summary.add(checkers.searches().summary()));
         archive.ifPresent(archived -> summary.add(archived.summary()));
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));

@@ -46,6 +46,8 @@ class PlantedBugTest {
                     "grants",
                     PlantedBug.SKIP_INDEX_CHANGE,
                     "feeds",
+                    PlantedBug.KEEP_STALE_VECTORS,
+                    "searches",
                     PlantedBug.RUN_AHEAD_OF_LEVEL,
                     "feature level",
                     PlantedBug.SEND_TO_OLDER_NODE,

@@ -96,6 +96,14 @@ class SimulationTest {
                         RareEvent.TRANSACTION_OVER_CAP);
     }
 
+    @Test
+    void vectorSearchesAreExactWhileTheirIndexesSplit() {
+        Verdict verdict = run(557, RunOptions.DEFAULT.withFaultSeconds(4).withClients(1));
+        passes(verdict);
+        assertThat(verdict.extent().events().holes())
+                .doesNotContain(RareEvent.CACHED_VECTORS_SEARCHED, RareEvent.INDEX_SPLIT);
+    }
+
     /** The search begins at a seed that shows this, and goes on where histories have changed. */
     @Test
     void twoDamagedReplicasBesideALostDiskAreRepaired() {

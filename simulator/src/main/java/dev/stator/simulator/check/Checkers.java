@@ -39,6 +39,7 @@ public final class Checkers implements ClusterObserver {
     private final LevelChecker levels;
     private final ProgressChecker progress;
     private final IndexChecker indexes;
+    private final SearchChecker searches;
     private final StreamChecker streams;
     private final TriggerChecker triggers;
     private final ExpiryChecker expiries;
@@ -64,6 +65,7 @@ public final class Checkers implements ClusterObserver {
                 new PrefixEvaluationChecker(
                         violations, () -> simulation.happened(RareEvent.BLIND_DELETE));
         this.indexes = new IndexChecker(violations);
+        this.searches = new SearchChecker(violations);
         this.streams = new StreamChecker(violations);
         this.triggers = new TriggerChecker(simulation, guarantees, violations);
         this.expiries = new ExpiryChecker(simulation, violations);
@@ -76,6 +78,7 @@ public final class Checkers implements ClusterObserver {
                         List.of(versions, prefix, indexes, streams, triggers, expiries),
                         batch -> {
                             restores.committed(batch);
+                            searches.committed(batch);
                             if (isShared(batch)) {
                                 simulation.happened(RareEvent.SHARED_ENTRY);
                             }
@@ -140,6 +143,10 @@ public final class Checkers implements ClusterObserver {
 
     public IndexChecker indexes() {
         return indexes;
+    }
+
+    public SearchChecker searches() {
+        return searches;
     }
 
     public StreamChecker streams() {
@@ -232,6 +239,7 @@ public final class Checkers implements ClusterObserver {
                                 syncedLogs.watchOf(node, shard),
                                 flushes.watchOf(node),
                                 feeds.watch(),
+                                searches.watch(),
                                 levels,
                                 new GrantChecker(node, violations)));
         watches.addAll(restores.watches());

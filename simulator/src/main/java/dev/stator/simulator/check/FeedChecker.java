@@ -7,6 +7,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexEntries;
@@ -177,7 +178,7 @@ final class FeedChecker {
                         record.changes().before().get(i).flatMap(entries::placementOf);
                 Optional<PlacementKey> after =
                         changes.get(i) instanceof Command.Change.Put put
-                                ? entries.placementOf(put.item().item())
+                                ? entries.of(put.item().item()).map(IndexEntry::key)
                                 : Optional.empty();
                 if (before.isPresent() && !before.equals(after)) {
                     source.owed.add(new Owed(record.lsn(), id, before.get(), false));

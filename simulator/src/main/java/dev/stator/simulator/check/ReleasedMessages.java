@@ -160,6 +160,7 @@ final class ReleasedMessages {
             case PartitionRequest.Write write when write.blind() || write.isOfReplication() ->
                     UNRELEASED;
             case PartitionRequest.ReadChanges read when !read.isPlain() -> UNRELEASED;
+            case PartitionRequest.Range range when range.search().isPresent() -> UNRELEASED;
             case PartitionRequest.Get _,
                     PartitionRequest.Write _,
                     PartitionRequest.Range _,
@@ -177,6 +178,9 @@ final class ReleasedMessages {
 
     private static int ofRequest(AdminRequest request) {
         return switch (request) {
+            case AdminRequest.CreateTable create
+                    when !create.table().schema().vectorIndexes().isEmpty() ->
+                    UNRELEASED;
             case AdminRequest.CreateTable create ->
                     create.table().settings().stream() == null ? 1 : 8;
             case AdminRequest.UpdateTable update -> ofChange(update.change());
@@ -254,6 +258,8 @@ final class ReleasedMessages {
 
     private static int ofResponse(PartitionResponse response) {
         return switch (response) {
+            case PartitionResponse.Page page when page.ranking().isPresent() -> UNRELEASED;
+            case PartitionResponse.Written written when written.changesVectors() -> UNRELEASED;
             case PartitionResponse.Written written -> written.indexUnits().isEmpty() ? 1 : 9;
             case PartitionResponse.Got _,
                     PartitionResponse.ConditionFailed _,

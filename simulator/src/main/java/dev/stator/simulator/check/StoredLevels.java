@@ -68,7 +68,9 @@ final class StoredLevels {
                             .map(change -> ofCommand(CommandCodec.decode(change)))
                             .orElse(1);
             case Command.TableDefined(var catalog, boolean drops)
-                    when drops || catalog.definition().global() != null ->
+                    when drops
+                            || catalog.definition().global() != null
+                            || !catalog.schema().vectorIndexes().isEmpty() ->
                     10;
             case Command.TableDefined(var catalog, var _) ->
                     catalog.stream().isPresent() || catalog.definition().timeToLive() != null

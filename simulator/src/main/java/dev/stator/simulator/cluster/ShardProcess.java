@@ -20,12 +20,12 @@ import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
-import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
@@ -41,7 +41,6 @@ import dev.stator.simulator.plant.ShardPlant;
 import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.CorruptStoreException;
-import dev.stator.storage.store.SharedVectorCache;
 import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
@@ -83,7 +82,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private boolean flushPlanned;
     private boolean stopping;
     private boolean handedOver;
-    private final VectorCache vectors = SharedVectorCache.deterministic(1 << 20, () -> 0);
+    private @Nullable SimulatedVectors vectors;
     private long readsBegun;
     private long lastReadEnded;
     private int openViews;
@@ -265,7 +264,15 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     void deliver(Envelope envelope) {
         inFlight.arriving(envelope);
         process.node().forgotten().arriving(envelope);
-        plant.arriving(envelope).ifPresent(this::queue);
+        plant.arriving(paged(envelope)).ifPresent(this::queue);
+    }
+
+    private Envelope paged(Envelope envelope) {
+        return envelope.message() instanceof Message.PartitionCall call
+                        && call.request() instanceof PartitionRequest.Range range
+                        && range.search().isPresent()
+                ? new Envelope(envelope.from(), envelope.to(), vectorCache().paged(call, range))
+                : envelope;
     }
 
     private void queue(Envelope envelope) {
@@ -547,11 +554,19 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public void readStore(
             ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
-        read(() -> process.store().read(reads), _ -> then.run(), damaged);
+        long nanos = vectorCache().pageNanos();
+        read(
+                () -> process.store().read(reads),
+                _ -> process.after(nanos, () -> event(_ -> then.run())),
+                damaged);
     }
 
+    /** Is created at the first search, so that other histories draw nothing for it. */
     @Override
-    public VectorCache vectorCache() {
+    public SimulatedVectors vectorCache() {
+        if (vectors == null) {
+            vectors = new SimulatedVectors(process, random.split());
+        }
         return vectors;
     }
 

@@ -40,7 +40,7 @@ public final class Versions {
         cluster.nodes().forEach(node -> lastOldStarts.put(node.id(), Long.MAX_VALUE));
     }
 
-    boolean isUpgrade() {
+    public boolean isUpgrade() {
         return released < FeatureLevel.HIGHEST;
     }
 

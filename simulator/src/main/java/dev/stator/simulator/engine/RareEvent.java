@@ -154,6 +154,8 @@ public enum RareEvent {
     TABLE_OF_MANY_PARTITIONS("a table of more than twenty partitions is used"),
     TABLE_DELETED("a table is deleted"),
     FORGOTTEN_GROUP_ASKED_FOR("a node is asked for a replica of a group that it has forgotten"),
+    CACHED_VECTORS_SEARCHED("a search meets blocks of the vector cache"),
+    RESTORED_VECTORS_SEARCHED("the vector indexes of a restored table are searched"),
     INDEX_CREATED("an index is made of a table that is in use"),
     INDEX_USED_AT_ONCE("an index is used elsewhere as soon as somebody was told that it can be"),
     INDEX_DELETED("an index of a table that is in use is deleted"),

@@ -26,6 +26,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.workload.ApiCalls;
+import dev.stator.simulator.workload.Embeddings;
 import dev.stator.simulator.workload.IndexClient;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +58,7 @@ final class Clients {
     private final Violations violations;
     private final SplittableRandom random;
     private final KeySchema schema;
+    private final boolean hasVectors;
     private final Map<ItemKey, ApiCalls.Write> lastPuts = new HashMap<>();
 
     private boolean isRunning = true;
@@ -64,7 +66,8 @@ final class Clients {
     private long lastId;
     private long served;
 
-    Clients(Script script, KeySchema schema) {
+    Clients(Script script, KeySchema schema, boolean hasVectors) {
+        this.hasVectors = hasVectors;
         this.simulation = script.simulation();
         this.violations = script.violations();
         this.random = simulation.split();
@@ -213,7 +216,7 @@ final class Clients {
                     actLater(region);
                 };
         region.send(
-                request,
+                hasVectors ? Embeddings.addedTo(request) : request,
                 response -> {
                     served++;
                     if (!(response instanceof BatchWriteItemResponse batch)
@@ -274,7 +277,10 @@ final class Clients {
                     case 0 ->
                             new UpdateTimeToLiveRequest(
                                     Region.TABLE, !expires(table.get()), ItemForm.COUNT);
-                    case 1 -> writeLimit(random.nextLong(10_000, 20_000));
+                    case 1 ->
+                            hasVectors && random.nextBoolean()
+                                    ? Embeddings.indexCreation(Region.TABLE, 1)
+                                    : writeLimit(random.nextLong(10_000, 20_000));
                     default ->
                             IndexClient.change(
                                     Region.TABLE,

@@ -26,6 +26,7 @@ import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.workload.ApiCalls;
+import dev.stator.simulator.workload.Embeddings;
 import dev.stator.simulator.workload.TableCreation;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -79,6 +80,7 @@ public final class GlobalHistory {
     private final Simulation simulation;
     private final FaultPlan plan;
     private final Incident incident;
+    private final boolean hasVectors;
     private final SplittableRandom random;
     private final Violations violations;
     private final Script script;
@@ -94,6 +96,7 @@ public final class GlobalHistory {
         int incidents = Incident.values().length;
         this.simulation = simulation;
         this.plan = plan;
+        this.hasVectors = Embeddings.areIn(seed);
         this.incident = Incident.values()[(int) ((seed - FIRST_SEED) % incidents)];
         this.random = simulation.split();
         this.violations = new Violations(simulation);
@@ -149,7 +152,7 @@ public final class GlobalHistory {
     private void runSteps() {
         simulation.note("start of %d regions, for %s".formatted(regions.size(), incident));
         regions.forEach(Region::start);
-        Clients clients = new Clients(script, createTable().key());
+        Clients clients = new Clients(script, createTable().key(), hasVectors);
         clients.start(regions);
         script.pass(2 * Script.SECOND);
 
@@ -192,6 +195,9 @@ public final class GlobalHistory {
                                 .isPresent());
         first.ask(
                 new UpdateTimeToLiveRequest(Region.TABLE, true, ItemForm.COUNT), ApiResponse.class);
+        if (hasVectors) {
+            first.ask(Embeddings.indexCreation(Region.TABLE, 2), ApiResponse.class);
+        }
         first.setKeepsTable(true);
         return first.table().orElseThrow();
     }

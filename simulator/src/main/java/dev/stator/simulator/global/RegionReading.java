@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.SearchVectorsResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
 import dev.stator.core.operations.api.StreamDescription;
 import dev.stator.core.operations.api.StreamRecord;
@@ -24,8 +25,10 @@ import dev.stator.simulator.check.IndexChecker;
 import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
 import dev.stator.simulator.check.ReplicasEqualChecker;
+import dev.stator.simulator.check.Search;
 import dev.stator.simulator.check.StreamChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.workload.Embeddings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,8 +85,17 @@ record RegionReading(Script script, Region region) {
             return Optional.of(
                     "a scan in %s gives other items than its log has".formatted(region.name));
         }
+        for (Search search : Embeddings.searchesOf(table)) {
+            Optional<String> flaw =
+                    search.flawOf(
+                            region.ask(search.request(Region.TABLE), SearchVectorsResponse.class),
+                            items);
+            if (flaw.isPresent()) {
+                return Optional.of("in " + region.name + ", " + flaw.get());
+            }
+        }
         List<SecondaryIndex> indexes = new ArrayList<>(table.schema().localIndexes());
-        indexes.addAll(table.schema().globalIndexes());
+        indexes.addAll(table.schema().globalSecondaryIndexes());
         return indexes.stream()
                 .filter(index ->
                         !IndexChecker.agree(

@@ -47,6 +47,7 @@ public enum PlantedBug {
             "a member that lags is sent from files an entry without its command"),
     SKIP_INDEX_CHANGE("an index is told of change records without the last change that follows"),
     SKIP_SWEEP("the repair of an index leaves the entries that no item has any more"),
+    KEEP_STALE_VECTORS("a write to a vector index drops no block of the vector cache"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen"),
     FORGET_SHARD_PARENTS("a trigger reads a shard without waiting for its parent"),

@@ -58,7 +58,7 @@ public final class RestoreClient {
     private static final int PAGE_ITEMS = 200;
     private static final int BACKUPS_MAX = 3;
     private static final List<String> SOURCES =
-            List.of("orders", Accounts.TABLE, IndexClient.TABLE);
+            List.of("orders", Accounts.TABLE, IndexClient.TABLE, VectorClient.TABLE);
 
     private final Workload workload;
     private final Simulation simulation;
@@ -361,8 +361,30 @@ public final class RestoreClient {
             if (isLast) {
                 last.remove(source);
             }
-            awaitIndexes(
-                    areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(), items);
+            if (areReadsCurrent() && !told.table().vectorIndexes().isEmpty()) {
+                awaitSearches(items);
+            } else {
+                awaitIndexes(
+                        areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(),
+                        items);
+            }
+        }
+
+        private void awaitSearches(List<Item> items) {
+            workload.vectors()
+                    .orElseThrow()
+                    .compare(
+                            target,
+                            items,
+                            flaw -> {
+                                if (flaw.isPresent()) {
+                                    doing = flaw;
+                                    later(() -> awaitSearches(items));
+                                } else {
+                                    simulation.happened(RareEvent.RESTORED_VECTORS_SEARCHED);
+                                    awaitIndexes(List.of(), items);
+                                }
+                            });
         }
 
         private void judge(KnownBackup known, List<Item> items) {

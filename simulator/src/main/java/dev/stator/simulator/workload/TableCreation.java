@@ -125,8 +125,7 @@ public final class TableCreation {
                 Optional.empty());
     }
 
-    private static CreateTableRequest.Builder builder(
-            String name, boolean sorted, boolean streamed) {
+    static CreateTableRequest.Builder builder(String name, boolean sorted, boolean streamed) {
         List<AttributeDefinition> definitions = new ArrayList<>();
         List<KeySchemaElement> schema = new ArrayList<>();
         definitions.add(new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S));

@@ -67,6 +67,7 @@ public final class Workload {
 
     private Optional<ExpiringTable> expiring = Optional.empty();
     private Optional<LateStreams> lateStreams = Optional.empty();
+    private Optional<VectorClient> vectors = Optional.empty();
     private long lastToken;
     private long lastNumber;
     private boolean running;
@@ -165,6 +166,16 @@ public final class Workload {
         create(IndexClient.TABLE, IndexClient.creation());
     }
 
+    /** Adds a table with vector indexes, and its client. */
+    public void addVectors() {
+        vectors = Optional.of(new VectorClient(this));
+        create(VectorClient.TABLE, vectors.get().creation());
+    }
+
+    public Optional<VectorClient> vectors() {
+        return vectors;
+    }
+
     /** Adds a table whose items expire, and its clients. */
     public void addExpiry() {
         expiring = Optional.of(new ExpiringTable(this));
@@ -243,6 +254,7 @@ public final class Workload {
     private static boolean isOwn(SimulatedTable table) {
         return table.name().equals(BulkClient.TABLE)
                 || table.name().equals(FloodClient.TABLE)
+                || table.name().equals(VectorClient.TABLE)
                 || table.name().equals(ExpiringTable.NAME)
                 || table.name().equals(Accounts.TABLE);
     }
@@ -260,6 +272,7 @@ public final class Workload {
         bulkClients.forEach(BulkClient::start);
         transactionClients.forEach(TransactionClient::start);
         indexClients.forEach(IndexClient::start);
+        vectors.ifPresent(VectorClient::start);
         operators.forEach(OperatorClient::start);
         expiring.ifPresent(table -> table.start(tableOf(ExpiringTable.NAME)));
         for (int node = 0; node < cluster.nodes().size(); node++) {
@@ -286,6 +299,7 @@ public final class Workload {
                 && indexClients.stream().noneMatch(IndexClient::isBusy)
                 && expiring.filter(ExpiringTable::isBusy).isEmpty()
                 && lateStreams.map(LateStreams::areEnabled).orElse(true)
+                && vectors.filter(VectorClient::isBusy).isEmpty()
                 && !tableClient.isBusy();
     }
 

@@ -1,0 +1,160 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.operations.api.SearchVectorsResponse;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.simulator.cluster.ShardWatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Holds each vector search against the committed logs of its index. A search may lag as far as the
+ * replicas that it has asked, and no further. It examines every entry that has not changed since
+ * then, and returns none that was replaced before. {@link FeedChecker} ties these logs to the
+ * table.
+ *
+ * <p>Time is the number of log entries that all groups have committed.
+ */
+public final class SearchChecker {
+    private final Violations violations;
+
+    /** By the identity of the index. */
+    private final Map<Long, List<Version>> versions = new HashMap<>();
+
+    private final Map<ByteBuffer, Version> latest = new HashMap<>();
+
+    /** By group and LSN, when items or entries changed. */
+    private final Map<Long, NavigableMap<Long, Long>> changeTimes = new HashMap<>();
+
+    /** For each search under way, the time up to which the asked replicas had all changes. */
+    private final Map<Long, Long> horizons = new HashMap<>();
+
+    private boolean isOn;
+    private long now;
+    private long begun;
+    private long checked;
+
+    private static final class Version {
+        private final Item entry;
+        private final long since;
+        private long until = Long.MAX_VALUE;
+
+        Version(Item entry, long since) {
+            this.entry = entry;
+            this.since = since;
+        }
+    }
+
+    SearchChecker(Violations violations) {
+        this.violations = violations;
+    }
+
+    /** Must be called before the first vector is written. */
+    public void turnOn() {
+        isOn = true;
+    }
+
+    void committed(StoreBatch batch) {
+        now++;
+        if (isOn) {
+            batch.writes().stream()
+                    .filter(write -> StoreKey.isItem(write.key()))
+                    .forEach(write -> committed(batch, write));
+        }
+    }
+
+    private void committed(StoreBatch batch, StoreWrite write) {
+        ByteBuffer key = ByteBuffer.wrap(write.key());
+        Version replaced = latest.remove(key);
+        if (replaced != null) {
+            replaced.until = now;
+        }
+        Item entry =
+                write instanceof StoreWrite.Put put
+                        ? StoredItem.parse(put.value()).item()
+                        : Item.EMPTY;
+        if (entry.get(Search.VECTOR) instanceof AttributeValue.B) {
+            Version version = new Version(entry, now);
+            latest.put(key, version);
+            versions.computeIfAbsent(key.getLong(0), _ -> new ArrayList<>()).add(version);
+        }
+        changeTimesOf(batch.groupId()).put(batch.appliedLsn(), now);
+    }
+
+    private NavigableMap<Long, Long> changeTimesOf(long group) {
+        return changeTimes.computeIfAbsent(group, _ -> new TreeMap<>());
+    }
+
+    ShardWatch watch() {
+        Map<Long, Long> takenLsns = new HashMap<>();
+        return new ShardWatch() {
+            @Override
+            public void applying(StoreBatch batch) {
+                takenLsns.put(batch.groupId(), batch.appliedLsn());
+            }
+
+            @Override
+            public void arriving(Envelope envelope) {
+                if (envelope.message() instanceof Message.PartitionCall call
+                        && call.request() instanceof PartitionRequest.Range range
+                        && range.search().isPresent()) {
+                    long group = call.group().value();
+                    var lacked =
+                            changeTimesOf(group).higherEntry(takenLsns.getOrDefault(group, 0L));
+                    if (lacked != null) {
+                        horizons.replaceAll((_, time) -> Math.min(time, lacked.getValue() - 1));
+                    }
+                }
+            }
+        };
+    }
+
+    /** Notes that a search is sent now, and returns what takes its answer, or the lack of one. */
+    public Consumer<Optional<SearchVectorsResponse>> calling(Search search) {
+        long number = begun++;
+        horizons.put(number, now);
+        return answer -> {
+            long horizon = Objects.requireNonNull(horizons.remove(number));
+            answer.ifPresent(present -> check(search, present, horizon));
+        };
+    }
+
+    private void check(Search search, SearchVectorsResponse answer, long horizon) {
+        checked++;
+        List<Item> certain = new ArrayList<>();
+        List<Item> possible = new ArrayList<>();
+        for (Version version :
+                versions.getOrDefault(search.index().placement().id().value(), List.of())) {
+            if (version.until > horizon) {
+                possible.add(version.entry);
+            }
+            if (version.since <= horizon && version.until > now) {
+                certain.add(version.entry);
+            }
+        }
+        search.flawOf(answer, certain, possible).ifPresent(this::violated);
+    }
+
+    public void violated(String flaw) {
+        violations.add("searches", flaw);
+    }
+
+    public String summary() {
+        return "searches   %d of %d answered and checked".formatted(checked, begun);
+    }
+}
