@@ -264,7 +264,15 @@ final class Reads {
     }
 
     private void search(Caller caller, Range range, KeyRange part, CachedVectors cached) {
-        SearchPage page = cached.begin(range, StoreKey.itemsOf(tableId, part));
+        SearchPage page;
+        try {
+            page = cached.begin(range, StoreKey.itemsOf(tableId, part));
+        } catch (RuntimeException e) {
+            scans--;
+            host.evaluationFailed(e);
+            host.answer(caller, Refusals.EVALUATION_FAILED);
+            return;
+        }
         Consumer<PartitionResponse> end =
                 answer -> {
                     scans--;

@@ -147,6 +147,16 @@ public final class SearchPage implements ChainedReads {
 
     @Override
     public @Nullable StoreRange nextScan() {
+        try {
+            return nextGap();
+        } catch (RuntimeException e) {
+            failure = new Failure(position, e);
+            return null;
+        }
+    }
+
+    /** Passes the cached blocks up to the next keys that have none. */
+    private @Nullable StoreRange nextGap() {
         builder.endScan(position);
         while (wantsMore() && range.contains(position)) {
             VectorBlock block = cached.peek();
@@ -166,11 +176,13 @@ public final class SearchPage implements ChainedReads {
 
     @Override
     public boolean scanned(byte[] key, byte[] value) {
-        VectorRow row = examine(key, value);
-        if (row != null) {
+        try {
+            VectorRow row = examine(key, value);
             builder.add(row);
             scannedBytes += value.length;
             count(1, row.sizeBytes(), row.sizeBytes());
+        } catch (RuntimeException e) {
+            failure = new Failure(key, e);
         }
         if (wantsMore()) {
             return true;
@@ -205,20 +217,19 @@ public final class SearchPage implements ChainedReads {
 
     @Override
     public void got(byte[] key, byte[] value) {
-        examine(key, value);
-    }
-
-    private @Nullable VectorRow examine(byte[] key, byte[] value) {
         try {
-            VectorRow row = VectorRow.of(key, StoredItem.parse(value), search.index());
-            if (filter.matches(row.filters(), 0)) {
-                nearest.offer(new StoreRow(key, value), searched.distanceTo(row.vector()));
-            }
-            return row;
+            examine(key, value);
         } catch (RuntimeException e) {
             failure = new Failure(key, e);
-            return null;
         }
+    }
+
+    private VectorRow examine(byte[] key, byte[] value) {
+        VectorRow row = VectorRow.of(key, StoredItem.parse(value), search.index());
+        if (filter.matches(row.filters(), 0)) {
+            nearest.offer(new StoreRow(key, value), searched.distanceTo(row.vector()));
+        }
+        return row;
     }
 
     @Override

@@ -103,6 +103,14 @@ class SearchVectorsTest {
                                 : page(1, 1, new Rank(1, 1), Optional.empty());
 
         assertThat(cluster.refuse(search(1))).isEqualTo(down);
+
+        cluster.searched =
+                asked ->
+                        asked.range().to() == null
+                                ? new RangeOutcome.Failed(down)
+                                : page(5, 100 << 20, new Rank(1, 1), Optional.empty());
+        assertThat(cluster.refuse(search(1)).message())
+                .contains("down", "15 items", "HASH attribute");
     }
 
     @Test

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,8 @@ class VectorSearchTest {
     private final ScriptedHost host = leader.host;
     private final Queue<StoreBatch> unapplied = new ArrayDeque<>();
     private final Map<String, Integer> points = new TreeMap<>();
+
+    private IntFunction<Bytes> searched = VectorSearchTest::packed;
 
     private static Bytes packed(int point) {
         return Objects.requireNonNull(
@@ -100,7 +103,7 @@ class VectorSearchTest {
                         Optional.of(
                                 new VectorSearch(
                                         INDEX,
-                                        packed(point),
+                                        searched.apply(point),
                                         topK,
                                         Double.POSITIVE_INFINITY,
                                         false))));
@@ -253,5 +256,15 @@ class VectorSearchTest {
             settle();
             assertThat(leader.answer(caller)).isEqualTo(Refusals.UNDECODABLE);
         }
+    }
+
+    @Test
+    void aMistakeInTheArithmeticFailsOnlyItsSearch() {
+        pageOf(send());
+        searched = _ -> Bytes.wrap(new byte[400]);
+        var caller = send();
+        settle();
+
+        assertThat(leader.answer(caller)).isEqualTo(Refusals.EVALUATION_FAILED);
     }
 }

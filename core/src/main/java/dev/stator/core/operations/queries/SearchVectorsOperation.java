@@ -58,6 +58,13 @@ final class SearchVectorsOperation {
     static final long ENTRY_BYTES_MAX = 1L << 30;
     static final long RESPONSE_BYTES_MAX = 16L << 20;
 
+    /** A search that fails after so many bytes may be too large for its deadline. */
+    private static final long LARGE_BYTES = 128 << 20;
+
+    private static final String ADVICE =
+            "Create a vector index whose HASH attribute divides the items into smaller groups, or"
+                    + " that projects fewer attributes.";
+
     /** A cached page takes about a millisecond. The replica ends any other page earlier. */
     private static final PageBounds PAGE = new PageBounds(8_192, 12 << 20);
 
@@ -229,9 +236,17 @@ final class SearchVectorsOperation {
                                                                 true,
                                                                 done),
                                                 done);
-                        case RangeOutcome.Failed(ApiError error) -> context.fail(error);
+                        case RangeOutcome.Failed(ApiError error) -> context.fail(withAdvice(error));
                     }
                 });
+    }
+
+    private ApiError withAdvice(ApiError error) {
+        return error instanceof ApiError.ServiceUnavailable && entryBytes >= LARGE_BYTES
+                ? new ApiError.ServiceUnavailable(
+                        "%s The search had examined %s items, and may be too large for this cluster. %s"
+                                .formatted(error.message(), entries, ADVICE))
+                : error;
     }
 
     /** Returns where the next page of the same partition begins. */
@@ -241,8 +256,9 @@ final class SearchVectorsOperation {
         if (entries > ENTRIES_MAX || entryBytes > ENTRY_BYTES_MAX) {
             throw ApiException.validation(
                     "A search examines at most 1 GiB and 1,000,000 items, before any filter, and this"
-                            + " one needs more. Create a vector index whose HASH attribute divides the"
-                            + " items into smaller groups, or that projects fewer attributes. IndexName: "
+                            + " one needs more. "
+                            + ADVICE
+                            + " IndexName: "
                             + request.indexName());
         }
         VectorSearch.Ranking ranking = page.ranking().orElseThrow();
