@@ -9,6 +9,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.EncodedItem;
 import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.codec.MalformedEncodingException;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -176,9 +177,16 @@ public final class StoredItem {
 
     /** Decodes at most so many of the first attributes of a parsed item. */
     public Item firstAttributes(int count) {
-        StoreValue from = value();
-        return ItemCodec.readFirst(
-                new BinaryReader(from.array(), itemAt, from.to() - CHECKSUM_BYTES), count);
+        return ItemCodec.readFirst(readerOfItem(), count);
+    }
+
+    /** Returns the attributes of a parsed item that have these names, and decodes no value. */
+    public Item attributes(Predicate<String> names) {
+        return ItemCodec.readSome(readerOfItem(), names);
+    }
+
+    private BinaryReader readerOfItem() {
+        return new BinaryReader(value().array(), itemAt, value().to() - CHECKSUM_BYTES);
     }
 
     private Item decode() {

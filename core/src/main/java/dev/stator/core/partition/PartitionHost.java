@@ -69,8 +69,8 @@ public interface PartitionHost {
      */
     void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged);
 
-    /** Makes the reads on one other thread, within an account's share of the readers. */
-    void read(ChainedReads reads, long account, Runnable then, Runnable damaged);
+    /** Makes the reads on one other thread, or none of them if the caller has given up by then. */
+    void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged);
 
     VectorCache vectorCache();
 

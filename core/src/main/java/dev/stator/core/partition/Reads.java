@@ -281,7 +281,7 @@ final class Reads {
                 };
         host.read(
                 page,
-                caller.account(),
+                caller,
                 () ->
                         end.accept(
                                 Objects.requireNonNullElseGet(
@@ -412,7 +412,7 @@ final class Reads {
     private PartitionResponse page(SearchPage page) {
         SearchPage.Failure failure = page.failure();
         if (failure == null) {
-            return page.page();
+            return page.isFinished() ? page.page() : Refusals.TOO_LATE;
         }
         if (failure.cause() instanceof MalformedEncodingException e) {
             return undecodable(

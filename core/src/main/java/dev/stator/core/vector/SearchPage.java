@@ -8,10 +8,11 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.Page;
 import dev.stator.core.wire.VectorSearch;
-import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.Utf8;
 import dev.stator.model.codec.ItemCodec;
+import dev.stator.model.expression.Projection;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.VectorSchema;
 import dev.stator.model.table.Vectors;
@@ -19,12 +20,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +96,7 @@ public final class SearchPage implements ChainedReads {
     private long scannedBytes;
     private long largestEntryBytes;
     private @Nullable Failure failure;
+    private boolean isFinished;
 
     private record StoreRow(byte[] key, byte[] value) {}
 
@@ -234,15 +234,14 @@ public final class SearchPage implements ChainedReads {
 
     @Override
     public long finish() {
+        isFinished = true;
         candidates.clear();
         long heldBytes = builder.memoryBytes();
         for (Nearest.Neighbor<StoreRow> neighbor : nearest.inOrder()) {
             StoreRow row = neighbor.value();
             heldBytes += 2L * row.value().length;
             try {
-                Item item = projected(StoredItem.parse(row.value()).item());
-                items.add(ItemCodec.encoded(item));
-                ranks.add(new VectorSearch.Rank(neighbor.distance(), ItemSize.of(item)));
+                addResult(StoredItem.parse(row.value()), neighbor.distance());
             } catch (RuntimeException e) {
                 failure = new Failure(row.key(), e);
             }
@@ -251,18 +250,31 @@ public final class SearchPage implements ChainedReads {
     }
 
     /** The vector is returned only if the projection names it. */
-    private Item projected(Item entry) {
-        if (request.projection().isPresent()) {
-            return request.projection().get().apply(entry);
+    private void addResult(StoredItem entry, double distance) {
+        Projection projection = request.projection().orElse(null);
+        if (projection == null) {
+            String vector = search.index().attribute();
+            items.add(entry.attributes(name -> !name.equals(vector)));
+            ranks.add(
+                    new VectorSearch.Rank(
+                            distance,
+                            entry.sizeBytes() - Utf8.length(vector) - search.vector().size()));
+        } else {
+            Item item =
+                    projection.apply(entry.attributes(projection.topLevelAttributes()::contains));
+            items.add(ItemCodec.encoded(item));
+            ranks.add(new VectorSearch.Rank(distance, ItemSize.of(item)));
         }
-        SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>(entry.attributes());
-        attributes.remove(search.index().attribute());
-        return new Item(attributes);
     }
 
     /** Returns null if the page and its blocks are whole. */
     public @Nullable Failure failure() {
         return failure;
+    }
+
+    /** Returns false if the reads were not made. */
+    public boolean isFinished() {
+        return isFinished;
     }
 
     public List<VectorBlock> builtBlocks() {

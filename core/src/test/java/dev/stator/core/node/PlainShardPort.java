@@ -12,6 +12,7 @@ import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.vector.VectorCache;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.Optional;
@@ -119,7 +120,7 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default void readStore(
-            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
         throw new IllegalStateException("no vector index");
     }
 

@@ -72,7 +72,7 @@ public interface PlainPartitionHost extends PartitionHost {
     default void itemExpired() {}
 
     @Override
-    default void read(ChainedReads reads, long account, Runnable then, Runnable damaged) {
+    default void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged) {
         throw new IllegalStateException("no vector index");
     }
 

@@ -169,8 +169,12 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
-    public void read(ChainedReads chained, long account, Runnable then, Runnable damaged) {
+    public void read(ChainedReads chained, Caller caller, Runnable then, Runnable damaged) {
         searchSteps.add(() -> {
+            if (callersHaveGivenUp) {
+                then.run();
+                return;
+            }
             for (var range = chained.nextScan(); range != null; range = chained.nextScan()) {
                 for (var row : store.subMap(range.from(), range.to()).entrySet()) {
                     rowsSearched++;

@@ -267,4 +267,13 @@ class VectorSearchTest {
 
         assertThat(leader.answer(caller)).isEqualTo(Refusals.EVALUATION_FAILED);
     }
+
+    @Test
+    void aPageThatWasNotReadForLackOfTimeIsNoEmptyPage() {
+        host.callersHaveGivenUp = true;
+        var caller = send();
+        settle();
+
+        assertThat(leader.answer(caller)).isEqualTo(Refusals.TOO_LATE);
+    }
 }

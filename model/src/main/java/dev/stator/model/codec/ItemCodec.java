@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 
 /**
  * Items and values as bytes.
@@ -96,6 +97,25 @@ public final class ItemCodec {
         skipItem(reader);
         byte[] bytes = Arrays.copyOfRange(reader.unsafeArray(), from, reader.skip(0));
         return new Item(new EncodedItem(bytes, 0, bytes.length));
+    }
+
+    /** Like {@link #readEncoded}, but keeps only the attributes with these names. */
+    public static Item readSome(BinaryReader reader, Predicate<String> names) {
+        BinaryWriter entries = new BinaryWriter();
+        int count = 0;
+        for (int left = reader.readCount(MIN_ENTRY_BYTES); left > 0; left--) {
+            int from = reader.position();
+            boolean isKept = names.test(reader.readString());
+            skipValue(reader, 0);
+            if (isKept) {
+                entries.writeRaw(reader.unsafeArray(), from, reader.position() - from);
+                count++;
+            }
+        }
+        BinaryWriter item = new BinaryWriter(entries.size() + Long.BYTES * 2);
+        item.writeVarint(count);
+        item.writeRaw(entries.unsafeArray(), 0, entries.size());
+        return new Item(new EncodedItem(item.unsafeArray(), 0, item.size()));
     }
 
     /** Returns the same item in the compact form of {@link #readEncoded}. */

@@ -345,6 +345,25 @@ final class Exchange extends AuditedRequest {
 
     void answer(ApiResponse answer) {
         recordEnd(answer);
+        if (LargeAnswers.isLarge(answer)) {
+            connection.writeApart(this, answer);
+        } else {
+            answerInLoop(answer);
+        }
+    }
+
+    /** In the event loop: sends an answer that another thread has written. */
+    void answered(Response written) {
+        if (claim(RequestOutcome.SUCCESS)) {
+            count(RequestOutcome.SUCCESS);
+            connection.respond(this, written);
+        } else {
+            written.discard();
+        }
+    }
+
+    /** Has the event loop write the answer, unless the request is over. */
+    void answerInLoop(ApiResponse answer) {
         if (!claim(RequestOutcome.SUCCESS)) {
             return;
         }

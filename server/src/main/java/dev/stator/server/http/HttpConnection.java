@@ -421,6 +421,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         respond(exchange, response);
     }
 
+    /** By any thread. The exchange is claimed only once its answer is written. */
+    void writeApart(Exchange exchange, ApiResponse answer) {
+        server.largeAnswers().execute(() -> writeLarge(exchange, answer));
+    }
+
+    private void writeLarge(Exchange exchange, ApiResponse answer) {
+        if (exchange.isOver()) {
+            exchange.answerInLoop(answer); // It only frees what the request holds.
+            return;
+        }
+        try {
+            Response written = server.responses().success(exchange, answer, channel.alloc());
+            toLoop(() -> exchange.answered(written));
+        } catch (RuntimeException bug) {
+            LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
+            exchange.fail(HttpResponses.INTERNAL_ERROR);
+        }
+    }
+
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
         exchange.count(error);

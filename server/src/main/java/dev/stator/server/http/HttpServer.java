@@ -102,6 +102,7 @@ public final class HttpServer implements AutoCloseable {
                                 new ExplainingCall.Door(json, verifier, config.sessions(), handler),
                                 config),
                         responses,
+                        new LargeAnswers(),
                         new BufferBudget(config.limits().bufferedBytes()),
                         new OpenConnections(config.limits().connections()));
         MultiThreadIoEventLoopGroup group =

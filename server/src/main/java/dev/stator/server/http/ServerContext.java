@@ -15,5 +15,6 @@ record ServerContext(
         Optional<TlsIdentity> tls,
         ApiFrontDoor frontDoor,
         HttpResponses responses,
+        LargeAnswers largeAnswers,
         BufferBudget budget,
         OpenConnections openConnections) {}

@@ -32,6 +32,7 @@ import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubReport;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -466,8 +467,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public void readStore(
-            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
-        scans.scan(reads, account, then, damaged);
+            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+        scans.scan(reads, waiter, then, damaged);
     }
 
     @Override

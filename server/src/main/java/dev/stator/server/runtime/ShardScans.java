@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import dev.stator.core.node.port.ShardPort.StoreScan;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.Waiter;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.StoreReader;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,9 +41,15 @@ final class ShardScans {
         readers.get().scan(tableOf(scan.range()), scan.account(), () -> read(reading, damaged));
     }
 
-    void scan(ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
-        Read reading = () -> readers.get().deliver(loop, store.get().read(reads), then);
-        readers.get().scan(tableOf(reads.range()), account, () -> read(reading, damaged));
+    void scan(ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+        long deadlineNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiter.timeLeftMillis());
+        Read reading =
+                () -> {
+                    boolean isLate = waiter.hasDeadline() && System.nanoTime() - deadlineNanos >= 0;
+                    readers.get().deliver(loop, isLate ? 0 : store.get().read(reads), then);
+                };
+        readers.get().scan(tableOf(reads.range()), waiter.account(), () -> read(reading, damaged));
     }
 
     /** The first bytes of a key name its table or index. */

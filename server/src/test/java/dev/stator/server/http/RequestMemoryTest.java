@@ -3,9 +3,15 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.core.operations.api.SearchVectorsResponse;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -81,5 +87,44 @@ class RequestMemoryTest {
         assertThat(call.reserve(600_000)).isFalse();
         call.fail(ENDED);
         assertThat(call.reserve(1)).isFalse();
+    }
+
+    @Test
+    void aLargeSearchResultHoldsItsMemoryButNoEventLoopWhileItIsWritten() throws Exception {
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        Item slow =
+                new Item(
+                        new Item.Form() {
+                            @Override
+                            public AttributesBuilder attributes() {
+                                goOn.join();
+                                return new AttributesBuilder();
+                            }
+
+                            @Override
+                            public boolean isEmpty() {
+                                return true;
+                            }
+                        });
+        client.send(RawClient.listTables("abc"));
+        ApiCall call = next();
+        assertThat(call.reserve(600_000)).isTrue();
+        try {
+            call.answer(
+                    new SearchVectorsResponse(
+                            List.of(new SearchVectorsResponse.Result(slow, 1)),
+                            "v",
+                            List.of(),
+                            600_000,
+                            OptionalLong.empty()));
+            assertThat(call.eventLoop().submit(server::bufferedBytes).get(10, TimeUnit.SECONDS))
+                    .isGreaterThan(600_000);
+        } finally {
+            goOn.complete(null);
+        }
+
+        RawClient.Response response = client.read();
+        response.assertChecksum();
+        assertThat(response.text()).isEqualTo("{\"SearchResults\":[{\"Item\":{},\"Score\":1.0}]}");
     }
 }

@@ -28,6 +28,7 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
@@ -553,10 +554,11 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public void readStore(
-            ChainedReads reads, long account, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
         long nanos = vectorCache().pageNanos();
+        boolean isLate = waiter.hasDeadline() && nanos / 1_000_000 >= waiter.timeLeftMillis();
         read(
-                () -> process.store().read(reads),
+                () -> isLate ? 0 : process.store().read(reads),
                 _ -> process.after(nanos, () -> event(_ -> then.run())),
                 damaged);
     }

@@ -67,8 +67,11 @@ public interface ShardPort {
     /** Reads one value of the store. The completion gets null if there is none. */
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
 
-    /** Makes the reads where {@link #scanStore} scans. */
-    void readStore(ChainedReads reads, long account, Runnable then, Consumer<String> damaged);
+    /**
+     * Makes the reads where {@link #scanStore} scans, or none of them if the waiter's time passes
+     * first.
+     */
+    void readStore(ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged);
 
     VectorCache vectorCache();
 

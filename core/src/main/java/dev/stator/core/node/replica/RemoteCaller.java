@@ -45,4 +45,12 @@ record RemoteCaller(
     boolean hasGivenUp(long nowNanos) {
         return waiter.hasDeadline() && nowNanos - deadlineNanos >= 0;
     }
+
+    /** Returns the waiter with the time that it has left now. */
+    Waiter waiterAt(long nowNanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
+        return waiter.hasDeadline()
+                ? new Waiter(waiter.account(), (int) Math.max(1, millis))
+                : waiter;
+    }
 }

@@ -29,6 +29,7 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
@@ -511,11 +512,15 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public void read(ChainedReads reads, long account, Runnable then, Runnable damaged) {
+    public void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged) {
+        Waiter waiter =
+                caller instanceof RemoteCaller remote
+                        ? remote.waiterAt(shard.nowNanos())
+                        : Waiter.NONE;
         shard.port()
                 .readStore(
                         reads,
-                        account,
+                        waiter,
                         then,
                         detail -> {
                             damaged(detail);

@@ -9,12 +9,14 @@ import java.util.OptionalLong;
  *
  * @param vectorAttribute if an item has it, its value is the packed vector
  * @param dimensions those of that vector which the projection selects
+ * @param sizeBytes at least that of all items
  * @param searchedBytes absent unless the consumed capacity was asked for
  */
 public record SearchVectorsResponse(
         List<Result> results,
         String vectorAttribute,
         List<Integer> dimensions,
+        long sizeBytes,
         OptionalLong searchedBytes)
         implements ApiResponse {
     /** One of the SearchResults. */

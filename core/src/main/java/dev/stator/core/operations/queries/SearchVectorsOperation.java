@@ -302,6 +302,7 @@ final class SearchVectorsOperation {
                         nearest.inOrder().stream().map(this::resultOf).toList(),
                         index.attribute(),
                         dimensions,
+                        reservedBytes,
                         request.returnConsumedCapacity() == ReturnConsumedCapacity.NONE
                                 ? OptionalLong.empty()
                                 : OptionalLong.of(
