@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ final class CachedVectors {
     private long buildingLsn;
 
     /** Bounded by {@link Bounds#SCANS_MAX}. */
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<IntConsumer> waiting = new ArrayList<>();
 
     CachedVectors(VectorCache cache, CommittedItems items, StoreRange keys) {
         this.cache = cache;
@@ -50,12 +51,18 @@ final class CachedVectors {
         this.trustedLsn = items.trustedLsn();
     }
 
-    /** Runs a page now, or after the one that is building the same blocks. */
-    void inTurn(StoreRange range, Runnable page) {
+    /**
+     * Runs a page now, or after the one that is building the same blocks. It then ends where that
+     * one did, and so scans nothing.
+     *
+     * @param page is given the most entries that it may examine
+     */
+    void inTurn(StoreRange range, int entriesMax, IntConsumer page) {
         if (building != null && Arrays.equals(building.range().from(), range.from())) {
-            waiting.add(page);
+            waiting.add(
+                    built -> page.accept(built == 0 ? entriesMax : Math.min(built, entriesMax)));
         } else {
-            page.run();
+            page.accept(entriesMax);
         }
     }
 
@@ -86,9 +93,9 @@ final class CachedVectors {
             remembered.forEach(write -> cache.drop(this, StoreRange.of(write.key())));
         }
         building = null;
-        List<Runnable> due = List.copyOf(waiting);
+        List<IntConsumer> due = List.copyOf(waiting);
         waiting.clear();
-        due.forEach(Runnable::run);
+        due.forEach(each -> each.accept(page.entryCount()));
     }
 
     void committed(long lsn, List<StoreWrite> writes) {

@@ -8,6 +8,7 @@ import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.vector.SearchPage;
 import dev.stator.core.wire.PartitionRequest.Get;
+import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.Range;
 import dev.stator.core.wire.PartitionRequest.ReadVersion;
 import dev.stator.core.wire.PartitionResponse;
@@ -260,7 +261,15 @@ final class Reads {
                             host.vectorCache(), items, StoreKey.itemsOf(tableId, KeyRange.ALL));
         }
         CachedVectors cached = vectors;
-        cached.inTurn(StoreKey.itemsOf(tableId, part), () -> search(caller, range, part, cached));
+        cached.inTurn(
+                StoreKey.itemsOf(tableId, part),
+                range.bounds().maxItems(),
+                entries ->
+                        search(
+                                caller,
+                                range.of(part, new PageBounds(entries, range.bounds().maxBytes())),
+                                part,
+                                cached));
     }
 
     private void search(Caller caller, Range range, KeyRange part, CachedVectors cached) {

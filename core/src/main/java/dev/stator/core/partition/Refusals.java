@@ -18,7 +18,7 @@ final class Refusals {
             new Unavailable("the partition takes no more writes now");
     static final Unavailable TOO_MANY_PENDING = new Unavailable("too many writes are in flight");
     static final Unavailable TOO_MANY_WAITING = new Unavailable("too many writes are waiting");
-    static final Unavailable TOO_LATE = new Unavailable("the write waited until its deadline");
+    static final Unavailable TOO_LATE = new Unavailable("the request waited until its deadline");
     static final Unavailable TOO_MANY_READS = new Unavailable("too many reads are in flight");
     static final Unavailable DAMAGED = new Unavailable("the replica's copy of an item is damaged");
 

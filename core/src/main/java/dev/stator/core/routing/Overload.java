@@ -27,10 +27,14 @@ public enum Overload {
         return new ApiError.ServiceUnavailable(message);
     }
 
-    /** Returns the cause of an error; empty where it is no refusal under load. */
+    /**
+     * Returns the cause of an error, which may end with advice; empty where it is no refusal under
+     * load.
+     */
     public static Optional<Overload> of(ApiError error) {
         for (Overload cause : values()) {
-            if (cause.error().equals(error)) {
+            if (error instanceof ApiError.ServiceUnavailable
+                    && error.message().startsWith(cause.message)) {
                 return Optional.of(cause);
             }
         }

@@ -4,16 +4,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Keeps the nearest of the values that it is offered. Of equally near ones it keeps any. */
+/**
+ * Keeps the nearest of the values that it is offered. Of equally near ones it prefers the earlier.
+ */
 public final class Nearest<T> {
-    /** A value and its distance. */
-    public record Neighbor<T>(T value, double distance) {}
+    /** A value, its distance, and a number that rises with each offer. */
+    public record Neighbor<T>(T value, double distance, int number) {}
 
     private final Comparator<Neighbor<T>> nearestFirst =
-            Comparator.comparingDouble(Neighbor::distance);
+            Comparator.<Neighbor<T>>comparingDouble(Neighbor::distance)
+                    .thenComparingInt(Neighbor::number);
     private final PriorityQueue<Neighbor<T>> kept = new PriorityQueue<>(nearestFirst.reversed());
     private final int count;
     private double limit;
+    private int offers;
 
     public Nearest(int count, double limit) {
         this.count = count;
@@ -27,7 +31,7 @@ public final class Nearest<T> {
 
     public void offer(T value, double distance) {
         if (distance < limit) {
-            kept.add(new Neighbor<>(value, distance));
+            kept.add(new Neighbor<>(value, distance, offers++));
             if (kept.size() > count) {
                 kept.remove();
             }

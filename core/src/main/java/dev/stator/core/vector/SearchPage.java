@@ -277,6 +277,10 @@ public final class SearchPage implements ChainedReads {
         return isFinished;
     }
 
+    public int entryCount() {
+        return entryCount;
+    }
+
     public List<VectorBlock> builtBlocks() {
         return builder.blocks();
     }

@@ -11,6 +11,7 @@ import dev.stator.core.operations.api.SearchVectorsResponse;
 import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.operations.queries.SearchVectorsRequest;
+import dev.stator.core.routing.Overload;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.VectorSearch;
 import dev.stator.core.wire.VectorSearch.Rank;
@@ -95,7 +96,7 @@ class SearchVectorsTest {
 
     @Test
     void onePageThatFailsFailsTheSearch() {
-        ApiError down = new ApiError.ServiceUnavailable("down");
+        ApiError down = Overload.NODE.error();
         cluster.searched =
                 asked ->
                         asked.range().to() == null
@@ -109,8 +110,8 @@ class SearchVectorsTest {
                         asked.range().to() == null
                                 ? new RangeOutcome.Failed(down)
                                 : page(5, 100 << 20, new Rank(1, 1), Optional.empty());
-        assertThat(cluster.refuse(search(1)).message())
-                .contains("down", "15 items", "HASH attribute");
+        assertThat(cluster.refuse(search(1)).message()).contains("15 items", "HASH attribute");
+        assertThat(Overload.of(cluster.refuse(search(1)))).contains(Overload.NODE);
     }
 
     @Test

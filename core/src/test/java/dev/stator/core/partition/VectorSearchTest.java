@@ -197,6 +197,14 @@ class VectorSearchTest {
     }
 
     @Test
+    void aPageThatHasWaitedEndsWithTheBlocksThatWereBuilt() {
+        send(PlacementKey.FIRST, 0, 3, 20);
+
+        assertThat(pageOf(send()).evaluatedCount()).isEqualTo(20);
+        assertThat(host.rowsSearched).isEqualTo(20 + 3);
+    }
+
+    @Test
     void anEntryThatIsDeletedDuringASearchMakesRoomForTheNext() {
         pageOf(send());
         var caller = send();

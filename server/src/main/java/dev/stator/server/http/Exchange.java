@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request of a connection and its response. Created and completed by the event loop; only
- * {@link #answer} and {@link #fail} may be called by other threads.
+ * {@link #answer} and {@link #fail} may be called by other threads. {@link LargeAnswers} also reads
+ * it.
  */
 final class Exchange extends AuditedRequest {
     private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
@@ -54,7 +55,7 @@ final class Exchange extends AuditedRequest {
     /** Whether a failure comes from the account's own load, or from its short timeout. */
     private boolean isOfAccount;
 
-    private boolean isDiscarded;
+    private volatile boolean isDiscarded;
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
     private @Nullable Operation operation;
@@ -344,7 +345,6 @@ final class Exchange extends AuditedRequest {
     }
 
     void answer(ApiResponse answer) {
-        recordEnd(answer);
         if (LargeAnswers.isLarge(answer)) {
             connection.writeApart(this, answer);
         } else {
@@ -353,7 +353,8 @@ final class Exchange extends AuditedRequest {
     }
 
     /** In the event loop: sends an answer that another thread has written. */
-    void answered(Response written) {
+    void answered(ApiResponse answer, Response written) {
+        recordEnd(answer);
         if (claim(RequestOutcome.SUCCESS)) {
             count(RequestOutcome.SUCCESS);
             connection.respond(this, written);
@@ -362,8 +363,8 @@ final class Exchange extends AuditedRequest {
         }
     }
 
-    /** Has the event loop write the answer, unless the request is over. */
-    void answerInLoop(ApiResponse answer) {
+    private void answerInLoop(ApiResponse answer) {
+        recordEnd(answer);
         if (!claim(RequestOutcome.SUCCESS)) {
             return;
         }

@@ -87,7 +87,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** The client waits to be told to send the body, and earlier requests are answered first. */
     private boolean continueWanted;
 
-    private boolean inputEnded;
+    private volatile boolean inputEnded;
     private boolean flushScheduled;
     private boolean gone;
     private boolean hasAnswered;
@@ -427,13 +427,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     private void writeLarge(Exchange exchange, ApiResponse answer) {
-        if (exchange.isOver()) {
-            exchange.answerInLoop(answer); // It only frees what the request holds.
+        if (exchange.isOver() || exchange.isGivenUp()) {
+            exchange.fail(Overload.ROUTER.error());
             return;
         }
         try {
             Response written = server.responses().success(exchange, answer, channel.alloc());
-            toLoop(() -> exchange.answered(written));
+            toLoop(() -> exchange.answered(answer, written));
         } catch (RuntimeException bug) {
             LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
             exchange.fail(HttpResponses.INTERNAL_ERROR);

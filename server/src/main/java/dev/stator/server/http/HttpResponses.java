@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Makes responses. Used by event loops only. */
+/** Makes responses. Used by event loops and by {@link LargeAnswers}. */
 final class HttpResponses {
     static final ApiError INTERNAL_ERROR =
             new ApiError.InternalServerError("Internal server error");
