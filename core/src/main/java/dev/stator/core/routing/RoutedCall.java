@@ -64,7 +64,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private final List<NodeId> asked = new ArrayList<>();
     private @Nullable PartitionRoute route;
-    private String lastReason = "not asked yet";
+    private String lastReason = "none has answered in time";
     private int redirects;
     private int moves;
     private int waits;
