@@ -18,6 +18,7 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.ObjectStoreFaults;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.workload.RestoreClient;
+import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
@@ -113,11 +114,11 @@ final class ArchivedHistory {
         return seed >= FIRST_SEED;
     }
 
-    void start() {
+    void start(Optional<VectorClient> vectors) {
         if (hasFaults) {
             faults.start();
         }
-        client.start();
+        client.start(vectors);
         watch();
     }
 

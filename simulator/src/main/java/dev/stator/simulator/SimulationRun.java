@@ -111,6 +111,7 @@ public final class SimulationRun {
     private final boolean moving;
     private final boolean rolling;
     private final boolean expiring;
+    private Optional<VectorClient> vectors = Optional.empty();
 
     public SimulationRun(long seed, RunOptions options, Trace trace) {
         this(seed, options, trace, (checkers, _) -> checkers);
@@ -314,18 +315,19 @@ public final class SimulationRun {
         }
         large.ifPresent(all -> all.build(workload));
         cluster.splitUpTo(
-                indexed || workload.vectors().isPresent()
+                indexed || vectors.isPresent()
                         ? INDEXED_PARTITIONS_MAX
                         : expiring ? EXPIRING_PARTITIONS_MAX : PARTITIONS_MAX);
         triggers.ifPresent(TriggerClient::start);
         workload.start(options.clients());
+        vectors.ifPresent(VectorClient::start);
         Optional<StreamReading> reader =
                 rolling ? Optional.of(workload.followStreams()) : Optional.empty();
         if (options.faults().contains(Fault.DAMAGE)) {
             large.ifPresent(LargeCluster::loseNode);
         }
         nemesis.start(bulkGroups());
-        archive.ifPresent(ArchivedHistory::start);
+        archive.ifPresent(archived -> archived.start(vectors));
         upgrade.ifPresent(RollingUpgrade::start);
         throttling.ifPresent(ThrottledHistory::start);
         simulation.runFor(options.faultSeconds() * SECOND);
@@ -347,7 +349,7 @@ public final class SimulationRun {
         throttling.ifPresent(ThrottledHistory::stopClients);
         cluster.splitUpTo(0); // Those that are under way go on.
 
-        simulation.runUntil(workload::isIdle, QUIET_NANOS_MAX);
+        simulation.runUntil(this::areClientsIdle, QUIET_NANOS_MAX);
         if (cluster.setup().usual().areSplitsFrequent()) {
             simulation.runFor(SERVING_NANOS);
         }
@@ -392,7 +394,7 @@ public final class SimulationRun {
         if (options.bug() == PlantedBug.NONE
                 ? Embeddings.areIn(seed) && large.isEmpty()
                 : options.bug() == PlantedBug.KEEP_STALE_VECTORS) {
-            workload.addVectors();
+            vectors = Optional.of(new VectorClient(workload));
         }
         if (swarm.transacted()) {
             workload.addTransactions();
@@ -442,7 +444,7 @@ public final class SimulationRun {
             checkers.violations().add("progress", "the items cannot be read at the end");
         }
         throttling.ifPresent(ThrottledHistory::end);
-        workload.vectors().ifPresent(VectorClient::checkAtRest);
+        vectors.ifPresent(VectorClient::checkAtRest);
         List<IndexClient> walks = workload.walkIndexes();
         simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
         if (!walks.stream().allMatch(IndexClient::done)) {
@@ -616,7 +618,7 @@ public final class SimulationRun {
                     "expiry     %d items deleted after their time"
                             .formatted(checkers.expiries().expiredItems()));
         }
-        workload.vectors().ifPresent(_ -> summary.add(checkers.searches().summary()));
+        vectors.ifPresent(_ -> summary.add(checkers.searches().summary()));
         archive.ifPresent(archived -> summary.add(archived.summary()));
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));
@@ -641,5 +643,9 @@ public final class SimulationRun {
                 "simulated  %.1f s in %d events",
                 simulation.nowNanos() / (double) SECOND,
                 simulation.eventsRun());
+    }
+
+    private boolean areClientsIdle() {
+        return workload.isIdle() && vectors.filter(VectorClient::isBusy).isEmpty();
     }
 }

@@ -567,7 +567,12 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public SimulatedVectors vectorCache() {
         if (vectors == null) {
-            vectors = new SimulatedVectors(process, random.split());
+            vectors =
+                    new SimulatedVectors(
+                            process.node().simulation(),
+                            process.bug(),
+                            process::clockNanos,
+                            random.split());
         }
         return vectors;
     }

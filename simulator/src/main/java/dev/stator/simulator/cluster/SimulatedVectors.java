@@ -6,27 +6,34 @@ import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.store.SharedVectorCache;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 
 /** The vector cache of a shard and the size of its searches' pages, as the seed chooses them. */
 final class SimulatedVectors implements VectorCache {
     private static final long PAGE_NANOS_MAX = 60_000_000;
     private static final List<Integer> CAPACITY_BYTES = List.of(0, 4 << 10, 32 << 10, 1 << 20);
 
-    private final SimulatedNode node;
+    private final Simulation simulation;
+    private final PlantedBug bug;
     private final SplittableRandom random;
     private final VectorCache cache;
 
-    SimulatedVectors(NodeProcess process, SplittableRandom random) {
-        this.node = process.node();
+    SimulatedVectors(
+            Simulation simulation,
+            PlantedBug bug,
+            LongSupplier clockNanos,
+            SplittableRandom random) {
+        this.simulation = simulation;
+        this.bug = bug;
         this.random = random;
         this.cache =
                 SharedVectorCache.deterministic(
-                        CAPACITY_BYTES.get(random.nextInt(CAPACITY_BYTES.size())),
-                        process::clockNanos);
+                        CAPACITY_BYTES.get(random.nextInt(CAPACITY_BYTES.size())), clockNanos);
     }
 
     /** Shortens some pages, since no simulated index fills one. */
@@ -52,7 +59,7 @@ final class SimulatedVectors implements VectorCache {
             Object owner, StoreRange range, PartitionRequest.PageBounds page) {
         List<VectorBlock> found = cache.find(owner, range, page);
         if (!found.isEmpty()) {
-            node.simulation().happened(RareEvent.CACHED_VECTORS_SEARCHED);
+            simulation.happened(RareEvent.CACHED_VECTORS_SEARCHED);
         }
         return found;
     }
@@ -69,7 +76,7 @@ final class SimulatedVectors implements VectorCache {
 
     @Override
     public void drop(Object owner, StoreRange range) {
-        if (node.bug() != PlantedBug.KEEP_STALE_VECTORS) {
+        if (bug != PlantedBug.KEEP_STALE_VECTORS) {
             cache.drop(owner, range);
         }
     }

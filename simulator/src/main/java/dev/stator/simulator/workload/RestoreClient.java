@@ -66,6 +66,7 @@ public final class RestoreClient {
     private final Connection connection;
     private final BooleanSupplier mayFail;
     private final BooleanSupplier hasDamage;
+    private Optional<VectorClient> vectors = Optional.empty();
     private final Set<Long> enabled = new TreeSet<>();
 
     /** The tables that must still be restored once the other clients have stopped. */
@@ -95,7 +96,8 @@ public final class RestoreClient {
         this.hasDamage = hasDamage;
     }
 
-    public void start() {
+    public void start(Optional<VectorClient> searcher) {
+        vectors = searcher;
         sources =
                 workload.allTables().stream()
                         .filter(each -> SOURCES.contains(each.name()))
@@ -371,8 +373,7 @@ public final class RestoreClient {
         }
 
         private void awaitSearches(List<Item> items) {
-            workload.vectors()
-                    .orElseThrow()
+            vectors.orElseThrow()
                     .compare(
                             target,
                             items,

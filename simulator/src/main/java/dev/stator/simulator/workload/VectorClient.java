@@ -44,27 +44,29 @@ public final class VectorClient {
     private int underWay;
     private Optional<String> difference = Optional.of("the table cannot be read");
 
-    VectorClient(Workload workload) {
+    /** Asks for its table. */
+    public VectorClient(Workload workload) {
         this.workload = workload;
         this.simulation = workload.cluster().simulation();
         this.random = simulation.split();
         this.connection = Connection.balanced(workload, random);
         this.nextIndex = KEPT_INDEXES + random.nextInt(Embeddings.KINDS);
         workload.checkers().searches().turnOn();
+        workload.createOwn(TABLE, creation());
     }
 
     /** Before an upgrade the table has no index, and the client asks until it gets them. */
-    ApiRequest creation() {
+    private ApiRequest creation() {
         return workload.cluster().versions().isUpgrade()
                 ? TableCreation.request(TABLE, true, false)
                 : Embeddings.tableCreation(TABLE, nextIndex - KEPT_INDEXES);
     }
 
-    boolean isBusy() {
+    public boolean isBusy() {
         return underWay > 0;
     }
 
-    void start() {
+    public void start() {
         for (int i = 0; i < 2; i++) {
             repeat(100, this::write);
             repeat(100, this::searchAny);

@@ -67,7 +67,7 @@ public final class Workload {
 
     private Optional<ExpiringTable> expiring = Optional.empty();
     private Optional<LateStreams> lateStreams = Optional.empty();
-    private Optional<VectorClient> vectors = Optional.empty();
+    private final Set<String> ownNames = new HashSet<>();
     private long lastToken;
     private long lastNumber;
     private boolean running;
@@ -166,14 +166,10 @@ public final class Workload {
         create(IndexClient.TABLE, IndexClient.creation());
     }
 
-    /** Adds a table with vector indexes, and its client. */
-    public void addVectors() {
-        vectors = Optional.of(new VectorClient(this));
-        create(VectorClient.TABLE, vectors.get().creation());
-    }
-
-    public Optional<VectorClient> vectors() {
-        return vectors;
+    /** Asks for a table that the other clients leave alone. */
+    void createOwn(String name, ApiRequest request) {
+        ownNames.add(name);
+        create(name, request);
     }
 
     /** Adds a table whose items expire, and its clients. */
@@ -251,10 +247,10 @@ public final class Workload {
         return true;
     }
 
-    private static boolean isOwn(SimulatedTable table) {
+    private boolean isOwn(SimulatedTable table) {
         return table.name().equals(BulkClient.TABLE)
                 || table.name().equals(FloodClient.TABLE)
-                || table.name().equals(VectorClient.TABLE)
+                || ownNames.contains(table.name())
                 || table.name().equals(ExpiringTable.NAME)
                 || table.name().equals(Accounts.TABLE);
     }
@@ -272,7 +268,6 @@ public final class Workload {
         bulkClients.forEach(BulkClient::start);
         transactionClients.forEach(TransactionClient::start);
         indexClients.forEach(IndexClient::start);
-        vectors.ifPresent(VectorClient::start);
         operators.forEach(OperatorClient::start);
         expiring.ifPresent(table -> table.start(tableOf(ExpiringTable.NAME)));
         for (int node = 0; node < cluster.nodes().size(); node++) {
@@ -299,7 +294,6 @@ public final class Workload {
                 && indexClients.stream().noneMatch(IndexClient::isBusy)
                 && expiring.filter(ExpiringTable::isBusy).isEmpty()
                 && lateStreams.map(LateStreams::areEnabled).orElse(true)
-                && vectors.filter(VectorClient::isBusy).isEmpty()
                 && !tableClient.isBusy();
     }
 
