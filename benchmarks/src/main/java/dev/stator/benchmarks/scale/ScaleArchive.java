@@ -1,0 +1,313 @@
+package dev.stator.benchmarks.scale;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.Dating;
+import dev.stator.core.node.spool.Bases;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.server.archive.ArchiveAccess;
+import dev.stator.server.archive.StepThread;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.spool.Spool;
+import dev.stator.storage.archive.spool.SpoolHost;
+import dev.stator.storage.archive.spool.SpoolOptions;
+import dev.stator.storage.archive.spool.Uploader;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.MemoryDisk;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The archive of a cluster with stand-ins. Each stand-in has a real spool, and the object store is
+ * on the heap. The groups of stand-ins are empty, and have no entries.
+ */
+final class ScaleArchive implements AutoCloseable {
+    private static final long UPLOAD_MILLIS = 30_000;
+    private static final long LAG_MILLIS = 60_000;
+    private static final long STEP_MILLIS = 100;
+    private static final long MEMORY_BYTES = 64 << 20;
+
+    /** A group that a node leads. */
+    record Led(GroupId group, TableId table, KeyRange range) {}
+
+    /**
+     * The latest manifest.
+     *
+     * @param windows the tables that can be restored
+     * @param writtenBytes by its publication, which stores it twice
+     * @param publishMillis from the start of the archivist's step until its last object was stored
+     */
+    record Figures(
+            long number,
+            long groups,
+            long windows,
+            long writtenBytes,
+            long publishMillis,
+            String error) {}
+
+    private record Written(long bytes, long lastMillis) {}
+
+    private final Map<Long, Written> manifests = new ConcurrentHashMap<>();
+    private final ArchiveAccess access =
+            new ArchiveAccess(
+                    UUID.randomUUID(),
+                    "heap",
+                    new Store(),
+                    BlockSeal.PLAIN,
+                    true,
+                    UPLOAD_MILLIS,
+                    LAG_MILLIS,
+                    OptionalLong.empty(),
+                    Long.MAX_VALUE,
+                    name -> {
+                        throw new IOException("there is no place " + name);
+                    },
+                    List.of("heap"),
+                    _ -> List.of());
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final StepThread uploads;
+    private volatile String failure = "";
+
+    ScaleArchive() {
+        uploads = new StepThread("uploads", this::upload, cause -> failure = cause.toString());
+        uploads.start();
+    }
+
+    /** Returns the archive for the real nodes. */
+    ArchiveAccess access() {
+        return access;
+    }
+
+    /**
+     * Starts the spool of a stand-in.
+     *
+     * @param led is called by the thread of the uploads
+     */
+    Uploader add(NodeId id, Supplier<List<Led>> led) {
+        Node node = new Node(id, led);
+        nodes.add(node);
+        return node.uploader;
+    }
+
+    /** Ends the uploads of a stand-in. */
+    void stop(NodeId id) {
+
+        nodes.removeIf(node -> node.id.equals(id));
+    }
+
+    Figures figuresOf(ArchiveStatus status) {
+        Written written = manifests.getOrDefault(status.manifest().number(), new Written(0, 0));
+        return new Figures(
+                status.manifest().number(),
+                status.moments().reachedLsns().size(),
+                status.windows().size(),
+                written.bytes(),
+                written.lastMillis() - status.manifest().publishedMillis(),
+                failure + status.lastError());
+    }
+
+    private long upload() throws IOException {
+        long pauseMillis = STEP_MILLIS;
+        for (Node node : nodes) {
+            for (Runnable event = node.events.poll(); event != null; event = node.events.poll()) {
+                event.run();
+            }
+            pauseMillis = node.uploader.step(System.nanoTime()) == 0 ? 0 : pauseMillis;
+        }
+        return pauseMillis;
+    }
+
+    @Override
+    public void close() {
+        uploads.close();
+    }
+
+    private final class Node implements SpoolHost, Uploader.Shard {
+        private final NodeId id;
+        private final Supplier<List<Led>> led;
+        private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+        private final Spool spool;
+        private final Uploader uploader;
+
+        private List<ArchiveOrders.Base> taken = List.of();
+
+        Node(NodeId id, Supplier<List<Led>> led) {
+            this.id = id;
+            this.led = led;
+            spool =
+                    Spool.open(
+                            this,
+                            new SpoolOptions(
+                                    true, SpoolOptions.FILE_BYTES_MAX, MEMORY_BYTES, MEMORY_BYTES));
+            long periodNanos = MILLISECONDS.toNanos(UPLOAD_MILLIS);
+            SplittableRandom random = new SplittableRandom();
+            var setup =
+                    new Uploader.Setup(
+                            access.store(),
+                            access.seal(),
+                            access.cluster().toString(),
+                            id,
+                            random.nextLong(),
+                            periodNanos,
+                            MILLISECONDS.toMicros(LAG_MILLIS));
+            // Real nodes start at different times, so their uploads are spread over the period.
+            uploader =
+                    new Uploader(
+                            spool,
+                            this,
+                            setup,
+                            List.of(this),
+                            System.nanoTime() - random.nextLong(periodNanos));
+        }
+
+        @Override
+        public void mark(long wantedMicros, long demand, Runnable then) {
+            for (Led each : led.get()) {
+                Dating now =
+                        new Dating(MILLISECONDS.toMicros(wallClockMillis()), Dating.Doubt.NONE);
+                spool.give(
+                        new ArchiveRecord.Mark(
+                                each.group(),
+                                each.table(),
+                                0,
+                                each.range(),
+                                wantedMicros,
+                                demand,
+                                now));
+            }
+            then.run();
+        }
+
+        @Override
+        public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+            events.add(() -> takeBases(orders, listener));
+        }
+
+        private void takeBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+            Map<GroupId, ArchiveOrders.Base> left = new HashMap<>();
+            orders.stream()
+                    .filter(order -> !taken.contains(order))
+                    .forEach(order -> left.put(order.group(), order));
+            taken = orders;
+            for (Led each : left.isEmpty() ? List.<Led>of() : led.get()) {
+                ArchiveOrders.Base order = left.remove(each.group());
+                if (order != null) {
+                    spool.give(
+                            new ArchiveRecord.BaseEnd(
+                                    each.group(),
+                                    each.table(),
+                                    0,
+                                    order.number(),
+                                    0,
+                                    each.range(),
+                                    0));
+                    listener.ended(order, true);
+                }
+            }
+            left.values().forEach(order -> listener.ended(order, false));
+        }
+
+        @Override
+        public Optional<Disk> existingDirectory() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Disk createDirectory() {
+            return new MemoryDisk();
+        }
+
+        @Override
+        public boolean isAllowed() {
+            return true;
+        }
+
+        @Override
+        public long spareBytes() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long wallClockMillis() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
+        public void wantsWrite() {
+            events.add(spool::write);
+        }
+
+        @Override
+        public void wantsUpload() {
+            uploads.wake();
+        }
+
+        @Override
+        public void lost(String what) {
+            failure = what;
+        }
+    }
+
+    /** Counts what is written of each manifest. */
+    private final class Store implements ObjectStore {
+        private static final Pattern MANIFEST =
+                Pattern.compile("/(?:manifests|sections)/([0-9a-f]{16})");
+
+        private final ObjectStore objects = new MemoryObjectStore();
+
+        @Override
+        public boolean create(String name, byte[] bytes) throws IOException {
+            Matcher number = MANIFEST.matcher(name);
+            if (number.find()) {
+                manifests.merge(
+                        HexFormat.fromHexDigitsToLong(number.group(1)),
+                        new Written(bytes.length, System.currentTimeMillis()),
+                        (before, now) ->
+                                new Written(before.bytes() + now.bytes(), now.lastMillis()));
+            }
+            return objects.create(name, bytes);
+        }
+
+        @Override
+        public byte[] read(String name) throws IOException {
+            return objects.read(name);
+        }
+
+        @Override
+        public byte[] read(String name, long offset, int length) throws IOException {
+            return objects.read(name, offset, length);
+        }
+
+        @Override
+        public List<Listed> list(String prefix, String after, int limit) throws IOException {
+            return objects.list(prefix, after, limit);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            objects.delete(name);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The control plane of a large cluster, with stand-ins for its storage nodes. */
+@NullMarked
+package dev.stator.benchmarks.scale;
+
+import org.jspecify.annotations.NullMarked;
