@@ -8,5 +8,5 @@ package dev.stator.replication;
  *     no store but the leader's
  */
 public record KeptLog(long bytes, long forSnapshotBytes) {
-    static final KeptLog NONE = new KeptLog(0, 0);
+    public static final KeptLog NONE = new KeptLog(0, 0);
 }

@@ -222,6 +222,11 @@ public final class Leases {
                         && link.hear(answer.incarnation(), nowNanos)) {
                     answer.withdrawn().forEach(group -> news.withdrawn(from, group));
                     link.takeAnswer(answer, timing.leaderLeaseNanos(), nowNanos);
+                    if (link.hasMoreToName(answer)) {
+                        send.accept(
+                                from,
+                                link.heartbeat(incarnation, nowNanos, timing.heartbeatNanos()));
+                    }
                 }
             }
         }

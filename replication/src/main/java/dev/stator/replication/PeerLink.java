@@ -169,9 +169,10 @@ final class PeerLink {
         Iterator<Long> sequences = groups.values().iterator();
         while (sequences.hasNext()) {
             long sequence = sequences.next();
-            if (sequence != 0 && sequence <= upToSequence) {
-                sequences.remove();
+            if (sequence == 0 || sequence > upToSequence) {
+                return; // Groups are named in their order, so the rest was named no earlier.
             }
+            sequences.remove();
         }
     }
 
@@ -228,6 +229,15 @@ final class PeerLink {
                 leaseUntilNanos = until;
             }
         }
+    }
+
+    /**
+     * Returns whether the next heartbeat should follow an answer at once, because either side has
+     * more groups to name than a message takes. Only the latest heartbeat has such a successor.
+     */
+    boolean hasMoreToName(NodeMessage.HeartbeatAnswer answer) {
+        return answer.sequence() == nextSequence - 1
+                && (!answer.renews() || ceded.size() > GROUPS_PER_MESSAGE_MAX);
     }
 
     /** Whether this node holds the grant of the given run of the peer; zero is none. */

@@ -295,16 +295,17 @@ public final class ReplicationGroup {
         checkLeadership();
     }
 
-    /** The store holds the effects up to this LSN on disk. */
-    public void onFlushed(long lsn) {
+    /** The store holds the effects up to this LSN on disk. Returns whether that is news. */
+    public boolean onFlushed(long lsn) {
         if (lsn <= acceptor.flushedLsn() || acceptor.storeLost()) {
-            return;
+            return false;
         }
         acceptor.onFlushed(lsn);
         if (leadership == null) {
             acceptor.confirmToLeader();
         }
         checkLeadership();
+        return true;
     }
 
     /**

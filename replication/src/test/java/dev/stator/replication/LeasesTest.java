@@ -362,4 +362,40 @@ class LeasesTest {
                 .isEqualTo(second.idleNanos(now))
                 .isBetween(1L, TIMING.heartbeatNanos());
     }
+
+    /** Delivers an answer and all that follows from it at this moment. Returns the heartbeats. */
+    private int exchange(Leases leader, Leases follower, NodeMessage.HeartbeatAnswer answer) {
+        List<NodeMessage> sent = new ArrayList<>();
+        leader.onMessage(FOLLOWER, answer, now, (_, message) -> sent.add(message), NO_NEWS);
+        return sent.isEmpty()
+                ? 0
+                : 1
+                        + exchange(
+                                leader,
+                                follower,
+                                answer(follower, (NodeMessage.Heartbeat) sent.getFirst()));
+    }
+
+    @Test
+    void manyWithdrawalsDelayALeaseByRoundTripsOnly() {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        for (int i = 1; i <= 10 * NAMED_MAX; i++) {
+            follower.withdraw(LEADER, new GroupId(i), ballot(i));
+        }
+        NodeMessage.HeartbeatAnswer first = answer(follower, heartbeat(leader));
+        assertThat(exchange(leader, follower, first)).isEqualTo(9);
+        assertThat(holdsGrant(leader, 1, now)).isTrue();
+        assertThat(exchange(leader, follower, first)).as("a late answer").isZero();
+    }
+
+    @Test
+    void manyCededGroupsAreToldWithoutPauses() {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        for (int i = 1; i <= 10 * NAMED_MAX; i++) {
+            leader.cede(new GroupId(i), ballot(i));
+        }
+        assertThat(exchange(leader, follower, answer(follower, heartbeat(leader)))).isEqualTo(8);
+    }
 }

@@ -33,8 +33,8 @@ import dev.stator.replication.Leases;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import dev.stator.replication.ReplicationGroup;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +151,11 @@ public final class StorageShard {
             shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
             replica.storage().onCall(from, call);
+            if (shard.awake().hasBacklog()
+                    && !replica.group().hearsLeader(shard.nowNanos())
+                    && parts.handOver.mayCampaign()) {
+                shard.awake().tickNow(replica, shard.nowNanos());
+            }
         }
     }
 
@@ -248,11 +253,16 @@ public final class StorageShard {
     public void onStoreFlushed(Map<Long, Long> lsns, long now) {
         shard.beginEvent(now);
         shard.checkpoints().onFlushed();
+        onPartFlushed(lsns, now);
+    }
+
+    /** Reports some groups of a flush in advance. Those that it has not advanced stay asleep. */
+    public void onPartFlushed(Map<Long, Long> lsns, long now) {
+        shard.beginEvent(now);
         lsns.forEach((id, lsn) -> {
             HostedReplica replica = replicas.find(new GroupId(id));
-            if (replica != null && !replica.stopped()) {
+            if (replica != null && !replica.stopped() && replica.group().onFlushed(lsn)) {
                 shard.wake(replica);
-                replica.group().onFlushed(lsn);
             }
         });
     }
@@ -297,11 +307,8 @@ public final class StorageShard {
         shard.leases().onTick(now, this::sendToNode);
         watchPeers();
         parts.handOver.onTick();
-        shard.logs()
-                .onTick(
-                        replicas.all(),
-                        shard.awake().onTick(now, parts.handOver.mayCampaign()),
-                        now);
+        shard.awake().onTick(now, parts.handOver.mayCampaign());
+        shard.logs().onTick(replicas.all(), now);
         shard.pages().onTick(now);
         shard.parkedReads().onTick(now);
         if (shard.intake().walHasRoomToSpare()) {
@@ -393,7 +400,18 @@ public final class StorageShard {
         return parts.snapshots.receiver().takenBytes();
     }
 
-    /** Returns the status of every replica, for metrics, tests and checkers. */
+    /** Returns the next groups of which the shard has a replica, in their order. */
+    public List<GroupId> groupsFrom(GroupId first, int countMax) {
+        List<GroupId> groups = new ArrayList<>();
+        // A stream would first count all that follow.
+        var each = replicas.byGroup().tailMap(first, true).keySet().iterator();
+        while (each.hasNext() && groups.size() < countMax) {
+            groups.add(each.next());
+        }
+        return groups;
+    }
+
+    /** Returns the status of every replica, for tests and checkers. */
     public List<ReplicaStatus> status(long now) {
         shard.beginEvent(now);
         return replicas.all().stream().map(this::statusOf).toList();
@@ -404,18 +422,19 @@ public final class StorageShard {
     }
 
     /**
-     * Sums up 1 for each replica without a leader, and 0 for the others. A new group needs none.
+     * Returns whether the shard has a replica of the group without a leader. A new group needs
+     * none.
      */
-    public IntSummaryStatistics leaderless(Predicate<NodeId> isSilent, long now) {
-        IntSummaryStatistics sum = new IntSummaryStatistics();
-        for (HostedReplica replica : replicas.all()) {
-            ReplicationGroup group = replica.group();
-            boolean isLed =
-                    group.hearsLeader(now)
-                            && (group.leads() || !isSilent.test(group.leaderBallot().owner()));
-            sum.accept(isLed || group.lastLsn() == 0 ? 0 : 1);
+    public boolean isLeaderless(GroupId id, Predicate<NodeId> isSilent, long now) {
+        HostedReplica replica = replicas.find(id);
+        if (replica == null) {
+            return false;
         }
-        return sum;
+        ReplicationGroup group = replica.group();
+        boolean isLed =
+                group.hearsLeader(now)
+                        && (group.leads() || !isSilent.test(group.leaderBallot().owner()));
+        return !isLed && group.lastLsn() > 0;
     }
 
     /** Returns the status of the group's replica, if the shard has one. */
@@ -431,11 +450,6 @@ public final class StorageShard {
         shard.beginEvent(now);
         scrubber().ifPresent(scrubber -> scrubber.take(order));
         return scrubber().map(scrubber -> scrubber.reports(groups)).orElse(List.of());
-    }
-
-    /** Returns the scrubs of all replicas, for metrics. */
-    public List<ScrubReport> scrubs(long now) {
-        return scrubs(replicas.byGroup().keySet(), ScrubOrder.NONE, now);
     }
 
     private Optional<Scrubber> scrubber() {

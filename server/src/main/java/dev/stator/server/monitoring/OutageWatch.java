@@ -8,7 +8,6 @@ import dev.stator.server.node.NodeRuntime;
 import java.util.IntSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -20,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutageWatch implements AutoCloseable {
     private static final long LOOK_MILLIS = 250;
+
+    /** Beyond 25,000 replicas the looks are rarer, or they would slow the elections down. */
+    private static final long REPLICAS_PER_MILLI = 100;
 
     /** While nothing changes, only every fourth look takes the time of the shards. */
     private static final int CALM_LOOKS = 4;
@@ -33,6 +35,7 @@ public final class OutageWatch implements AutoCloseable {
     private final Consumer<Silence> history;
     private Optional<Thread> thread = Optional.empty();
     private @Nullable Silence present;
+    private long replicas;
 
     public OutageWatch(Consumer<Silence> history) {
         this.history = history;
@@ -77,14 +80,14 @@ public final class OutageWatch implements AutoCloseable {
                             System.currentTimeMillis());
                 }
                 silentBefore = silent;
-                Thread.sleep(LOOK_MILLIS);
+                Thread.sleep(Math.max(LOOK_MILLIS, replicas / REPLICAS_PER_MILLI));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static int leaderless(HealthWatch health, Predicate<NodeId> isSilent)
+    private int leaderless(HealthWatch health, Predicate<NodeId> isSilent)
             throws InterruptedException {
         IntSummaryStatistics all = new IntSummaryStatistics();
         try {
@@ -93,8 +96,9 @@ public final class OutageWatch implements AutoCloseable {
                             .filter(NodeRuntime::isRunning)
                             .flatMap(node -> node.leaderless(isSilent))
                             .toList()) {
-                all.combine(shard.get(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS));
+                shard.await(ANSWER_MILLIS_MAX).forEach(lacks -> all.accept(lacks ? 1 : 0));
             }
+            replicas = all.getCount();
             return (int) (all.getAverage() * Silence.WHOLE);
         } catch (ExecutionException | TimeoutException _) {
             return Silence.WHOLE;

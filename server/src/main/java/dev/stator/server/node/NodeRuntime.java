@@ -35,6 +35,7 @@ import dev.stator.server.runtime.NodeWitness;
 import dev.stator.server.runtime.OwnReplicas;
 import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RecordLog;
+import dev.stator.server.runtime.ReplicaWalk;
 import dev.stator.server.runtime.ShardRunner;
 import dev.stator.server.runtime.StoreLoop;
 import dev.stator.server.runtime.StoreReaders;
@@ -47,13 +48,11 @@ import dev.stator.storage.store.PartitionStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -280,7 +279,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     /** Asks each shard how many of its replicas have no leader. */
-    public Stream<CompletableFuture<IntSummaryStatistics>> leaderless(Predicate<NodeId> isSilent) {
+    public Stream<ReplicaWalk<Boolean>> leaderless(Predicate<NodeId> isSilent) {
         return shards.stream().map(shard -> shard.leaderless(isSilent));
     }
 

@@ -6,6 +6,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.runtime.ControlRunner;
 import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.ReplicaWalk;
 import dev.stator.server.runtime.ShardRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,12 +51,11 @@ final class StatusQuery {
     Optional<NodeStatus> status(Predicate<TableDescriptor> needsPartitions) {
         CompletableFuture<List<TableDescriptor>> tables = control.tables(needsPartitions);
         CompletableFuture<Long> questions = control.questions();
-        List<CompletableFuture<List<ReplicaStatus>>> told =
-                shards.stream().map(ShardRunner::status).toList();
+        List<ReplicaWalk<ReplicaStatus>> told = shards.stream().map(ShardRunner::status).toList();
         try {
             List<ReplicaStatus> replicas = new ArrayList<>();
-            for (CompletableFuture<List<ReplicaStatus>> shard : told) {
-                replicas.addAll(shard.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS));
+            for (ReplicaWalk<ReplicaStatus> shard : told) {
+                replicas.addAll(shard.await(STATUS_MILLIS_MAX));
             }
             return Optional.of(
                     new NodeStatus(
@@ -84,7 +84,7 @@ final class StatusQuery {
         try {
             List<ScrubReport> reports = new ArrayList<>();
             for (var shard : shards.stream().map(ShardRunner::scrubs).toList()) {
-                reports.addAll(shard.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS));
+                reports.addAll(shard.await(STATUS_MILLIS_MAX));
             }
             return Optional.of(reports);
         } catch (InterruptedException e) {

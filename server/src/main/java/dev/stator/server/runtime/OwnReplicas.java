@@ -43,7 +43,7 @@ public record OwnReplicas(
             case AdminRequest.ToEachWatch _ -> reply.accept(FeatureLevel.answerOfOlder(request));
             case AdminRequest.DescribeConsumption asked -> meter.describe(asked, reply);
             case AdminRequest.CountReplicas _ ->
-                    gather(ShardRunner::status, all -> reply.accept(counts(all)));
+                    gather(shard -> shard.status().result(), all -> reply.accept(counts(all)));
             case AdminRequest.DescribeReplicas(List<GroupId> groups) ->
                     gather(
                             shard -> shard.status(groups),

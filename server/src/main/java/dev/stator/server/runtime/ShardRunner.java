@@ -48,7 +48,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +56,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -255,9 +256,21 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
                 lsns.forEach((group, lsn) -> shard.onStoreApplied(group, lsn, loop.nowNanos())));
     }
 
+    /**
+     * Queues all slices at once: heartbeats pass between them, and no later news of the store does.
+     */
     public void onFlushed(Map<Long, Long> lsns) {
-        // Asked here, since the shard may have given the change log old entries meanwhile.
-        loop.execute(() -> shard.onStoreFlushed(node.changes().covered(lsns), loop.nowNanos()));
+        var each = lsns.entrySet().iterator();
+        while (each.hasNext()) {
+            Map<Long, Long> slice = new LinkedHashMap<>();
+            while (each.hasNext() && slice.size() < ReplicaWalk.SLICE_GROUPS) {
+                var next = each.next();
+                slice.put(next.getKey(), next.getValue());
+            }
+            // Asked here, since the shard may have given the change log old entries meanwhile.
+            loop.execute(() -> shard.onPartFlushed(node.changes().covered(slice), loop.nowNanos()));
+        }
+        loop.execute(() -> shard.onStoreFlushed(Map.of(), loop.nowNanos()));
     }
 
     public void checkpoint(GroupId group) {
@@ -282,34 +295,33 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     /** What it hosts, told between other tasks. */
-    public CompletableFuture<List<ReplicaStatus>> status() {
-        CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(shard.status(loop.nowNanos())));
-        return told;
-    }
-
-    public CompletableFuture<IntSummaryStatistics> leaderless(Predicate<NodeId> isSilent) {
-        CompletableFuture<IntSummaryStatistics> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(shard.leaderless(isSilent, loop.nowNanos())));
-        return told;
+    public ReplicaWalk<ReplicaStatus> status() {
+        return new ReplicaWalk<>(loop::execute, shard, this::statusNow);
     }
 
     /** The same of those of these groups that the shard has. */
     CompletableFuture<List<ReplicaStatus>> status(List<GroupId> groups) {
         CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
-        loop.execute(() ->
-                told.complete(
-                        groups.stream()
-                                .flatMap(group -> shard.status(group, loop.nowNanos()).stream())
-                                .toList()));
+        loop.execute(() -> told.complete(statusNow(groups)));
         return told;
     }
 
+    private List<ReplicaStatus> statusNow(List<GroupId> groups) {
+        List<ReplicaStatus> found = new ArrayList<>();
+        groups.forEach(group -> shard.status(group, loop.nowNanos()).ifPresent(found::add));
+        return found;
+    }
+
+    /** Tells of each replica whether it lacks a leader. */
+    public ReplicaWalk<Boolean> leaderless(Predicate<NodeId> isSilent) {
+        Function<GroupId, Boolean> lacks = id -> shard.isLeaderless(id, isSilent, loop.nowNanos());
+        return new ReplicaWalk<>(loop::execute, shard, ids -> ids.stream().map(lacks).toList());
+    }
+
     /** Returns the scrubs of all its replicas. */
-    public CompletableFuture<List<ScrubReport>> scrubs() {
-        CompletableFuture<List<ScrubReport>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(shard.scrubs(loop.nowNanos())));
-        return told;
+    public ReplicaWalk<ScrubReport> scrubs() {
+        return new ReplicaWalk<>(
+                loop::execute, shard, ids -> shard.scrubs(ids, ScrubOrder.NONE, loop.nowNanos()));
     }
 
     /** Passes an order on, and returns the scrubs of those of these groups that the shard has. */

@@ -192,6 +192,7 @@ public final class WalLoop implements RecordLog {
         }
         for (long group : wal.groupsPinningOldest()) {
             listener.wantsCheckpoint(new GroupId(group));
+            syncsSinceReclaim--; // The more groups are asked, the longer their answers take.
         }
     }
 

@@ -55,6 +55,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -464,7 +465,7 @@ class ShardRunnerTest {
     }
 
     private ReplicaStatus status() throws Exception {
-        return runner.status().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS).getFirst();
+        return runner.status().result().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS).getFirst();
     }
 
     @Test
@@ -568,5 +569,34 @@ class ShardRunnerTest {
             }
         }
         return ids;
+    }
+
+    @Test
+    void otherTasksRunWhileAllReplicasAreRead() throws Exception {
+        int groups = 2 * ReplicaWalk.SLICE_GROUPS + 1;
+        List<Member> members =
+                List.of(
+                        new Member(PEER, Member.Role.STORAGE),
+                        new Member(SELF, Member.Role.STORAGE));
+        for (int id = 2; id < groups + 2; id++) {
+            fromPeer(
+                    new Message.HostReplica(
+                            id, new ReplicaDescriptor(new GroupId(id), id, KeyRange.ALL, members)),
+                    0);
+        }
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        loop.execute(goOn::join);
+        ReplicaWalk<ReplicaStatus> walk = runner.status();
+        var wasDone = CompletableFuture.supplyAsync(walk.result()::isDone, loop::execute);
+        try {
+            assertThatThrownBy(() -> runner.status().await(1)).isInstanceOf(TimeoutException.class);
+        } finally {
+            goOn.complete(null);
+        }
+        assertThat(walk.await(TimeUnit.SECONDS.toMillis(WAIT_SECONDS_MAX)))
+                .map(ReplicaStatus::group)
+                .hasSize(groups)
+                .doesNotHaveDuplicates();
+        assertThat(wasDone).isCompletedWithValue(false);
     }
 }

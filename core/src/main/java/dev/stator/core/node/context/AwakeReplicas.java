@@ -55,9 +55,6 @@ public final class AwakeReplicas {
     /** The sleeping replicas, by the time of their alarms. */
     private final NavigableMap<Long, List<Sleeper>> alarms = new TreeMap<>();
 
-    /** Whether a replica was removed since the last tick. */
-    private boolean removed;
-
     /** Wakes a replica. */
     void add(Sleeper replica) {
         awake.add(replica);
@@ -73,22 +70,15 @@ public final class AwakeReplicas {
         candidates.remove(replica);
         campaigning.remove(replica);
         replica.link().hasAlarm = false;
-        removed = true;
     }
 
     /**
      * Ticks the replicas that are due.
      *
      * @param mayCampaign whether the shard lets its replicas campaign
-     * @return whether any replica was ticked or removed, so that a log may have changed
      */
-    public boolean onTick(long nowNanos, boolean mayCampaign) {
+    public void onTick(long nowNanos, boolean mayCampaign) {
         wakeUntil(nowNanos);
-        boolean isAnyonesTurn = mayCampaign && !candidates.isEmpty();
-        if (awake.isEmpty() && !isAnyonesTurn && !removed) {
-            return false;
-        }
-        removed = false;
         campaigning.removeIf(replica -> !replica.campaigns());
         int present = Math.min(awake.size(), TICKED_MAX);
         for (int i = 0; i < TICKED_MAX && !candidates.isEmpty() && isATurn(mayCampaign); i++) {
@@ -97,13 +87,20 @@ public final class AwakeReplicas {
         for (int i = 0; i < present && !awake.isEmpty(); i++) {
             tick(awake.removeFirst(), isATurn(mayCampaign), nowNanos);
         }
-        return true;
     }
 
-    /** Ticks one replica at once, for a campaign that must not wait. */
+    /** Returns whether a replica may have to wait for others beyond the next tick. */
+    public boolean hasBacklog() {
+        return !candidates.isEmpty() || awake.size() > TICKED_MAX;
+    }
+
+    /**
+     * Ticks one replica at once, for a campaign that must not wait. Those that wait in order leave
+     * it as many turns as they take.
+     */
     public void tickNow(Sleeper replica, long nowNanos) {
         campaigning.removeIf(other -> !other.campaigns());
-        tick(replica, isATurn(true), nowNanos);
+        tick(replica, campaigning.size() < 2 * CAMPAIGNS_MAX, nowNanos);
     }
 
     private boolean isATurn(boolean mayCampaign) {

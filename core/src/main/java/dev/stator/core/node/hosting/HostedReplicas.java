@@ -310,6 +310,7 @@ public final class HostedReplicas {
         byId.remove(group);
         shard.awake().remove(replica);
         shard.checkpoints().forget(replica);
+        replica.logShare().close();
         routes.holdsNoMore(group);
         replica.stop();
         tombstones.bury(replica, left);

@@ -16,6 +16,11 @@ public final class Checkpoints {
     /** The bytes written per tick. The following ticks make up for an excess. */
     static final long BYTES_A_TICK = 512 << 10;
 
+    /**
+     * The most checkpoints per tick. The logs of idle groups have no bytes that would bound them.
+     */
+    static final int WRITTEN_MAX = 256;
+
     /** The longest wait for a cut. It usually exceeds the time between two flushes. */
     static final long POSTPONED_NANOS_MAX = 35_000_000_000L;
 
@@ -81,7 +86,8 @@ public final class Checkpoints {
     public void onTick(long nowNanos) {
         bytesLeft = Math.min(bytesLeft + BYTES_A_TICK, BYTES_A_TICK);
         var each = wanted.entrySet().iterator();
-        while (each.hasNext()) {
+        int written = 0;
+        while (each.hasNext() && written < WRITTEN_MAX) {
             var next = each.next();
             Subject replica = next.getKey();
             long bytes = replica.logSizeBytes();
@@ -89,6 +95,7 @@ public final class Checkpoints {
             if (due && bytesLeft > 0 && replica.checkpoint()) {
                 bytesLeft -= bytes;
                 each.remove();
+                written++;
             }
         }
     }

@@ -37,8 +37,10 @@ public final class LogBudget {
     private long nextLookNanos;
     private boolean hasRoom = true;
 
-    /** Whether a log may have changed since the last measurement. An idle shard measures none. */
-    private boolean unseen = true;
+    // The sums of all shares.
+    private long countedBytes;
+    private long countedKeptBytes;
+    private long catchUpBytes;
 
     private long bytes;
     private long keptBytes;
@@ -61,6 +63,33 @@ public final class LogBudget {
          * @return the bytes that were freed
          */
         long leaveBehind(long nowNanos);
+    }
+
+    /** One replica's part of the sums. The replica updates it, so an idle one costs no time. */
+    public final class Share {
+        private long logBytes;
+        private KeptLog kept = KeptLog.NONE;
+        private boolean isClosed;
+
+        public void update(Holder replica) {
+            if (!isClosed) {
+                become(replica.logSizeBytes(), replica.keptLog());
+            }
+        }
+
+        /** Takes a dropped replica out of the sums for good. */
+        public void close() {
+            become(0, KeptLog.NONE);
+            isClosed = true;
+        }
+
+        private void become(long newBytes, KeptLog newKept) {
+            countedBytes += newBytes - logBytes;
+            countedKeptBytes += newKept.bytes() - kept.bytes();
+            catchUpBytes += newKept.forSnapshotBytes() - kept.forSnapshotBytes();
+            logBytes = newBytes;
+            kept = newKept;
+        }
     }
 
     public LogBudget(Limits limits, long nowNanos) {
@@ -107,39 +136,26 @@ public final class LogBudget {
                         : 0;
     }
 
-    /**
-     * Measures the logs if that is due, and cuts the longest ones.
-     *
-     * @param changed whether any log may have changed since the last tick
-     */
-    public void onTick(Collection<? extends Holder> replicas, boolean changed, long nowNanos) {
-        unseen |= changed;
-        if (!unseen || nowNanos - nextLookNanos < 0) {
+    /** Takes the sums if that is due, and cuts the longest logs. */
+    public void onTick(Collection<? extends Holder> replicas, long nowNanos) {
+        if (nowNanos - nextLookNanos < 0) {
             return;
         }
         nextLookNanos = nowNanos + LOOK_EVERY_NANOS;
-        bytes = 0;
-        keptBytes = 0;
-        long catchUpBytes = 0;
-        for (Holder replica : replicas) {
-            KeptLog kept = replica.keptLog();
-            bytes += replica.logSizeBytes();
-            keptBytes += kept.bytes();
-            catchUpBytes += kept.forSnapshotBytes();
-        }
+        bytes = countedBytes;
+        keptBytes = countedKeptBytes;
         allow(nowNanos);
         if (bytes > bytesMax) {
             cutLongest(replicas, bytes - bytesMax, nowNanos);
         }
         hasRoom = catchUpBytes == 0 || catchUpBytes < bytesMax;
-        unseen = bytes > bytesMax || isTight(); // A later cut may succeed.
     }
 
     private static void cutLongest(
             Collection<? extends Holder> replicas, long bytesWanted, long nowNanos) {
         List<? extends Holder> longestFirst =
                 replicas.stream()
-                        .filter(Holder::leads)
+                        .filter(replica -> replica.leads() && replica.logSizeBytes() > 0)
                         .sorted(Comparator.comparingLong(Holder::logSizeBytes).reversed())
                         .toList();
         long cut = 0;

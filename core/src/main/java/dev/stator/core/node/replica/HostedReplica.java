@@ -49,6 +49,7 @@ public final class HostedReplica
     private final IndexMaintenance indexes;
     private final ReplicaStorage storage;
     private final WakeQueue.Link link = new WakeQueue.Link(this);
+    private final LogBudget.Share logShare;
     private final long openedNanos;
     private long recordsPersisted;
     private boolean wantsFlush;
@@ -65,6 +66,7 @@ public final class HostedReplica
         this.host = host;
         this.descriptor = descriptor;
         this.openedNanos = shard.nowNanos();
+        this.logShare = shard.logs().new Share();
         this.indexes = new IndexMaintenance(this, shard, host.backlogs());
         this.group = new ReplicationGroup(origin, shard.limits(), shard.leases(), this);
         this.storage = new ReplicaStorage(shard, host, this, position);
@@ -146,6 +148,10 @@ public final class HostedReplica
         return openedNanos;
     }
 
+    public LogBudget.Share logShare() {
+        return logShare;
+    }
+
     public IndexMaintenance indexes() {
         return indexes;
     }
@@ -212,6 +218,7 @@ public final class HostedReplica
         group.leaveBehind(nowNanos);
         long cut = before - group.logSizeBytes();
         if (cut > 0) {
+            logShare.update(this);
             shard.wake(this); // The followers must learn of the cut.
         }
         return cut;
@@ -227,6 +234,7 @@ public final class HostedReplica
             host.forgetSplits(this);
             host.backlogs().forget(id());
             stopped = true;
+            logShare.update(this);
         }
     }
 
@@ -273,6 +281,8 @@ public final class HostedReplica
 
     @Override
     public void afterSync() {
+        logShare.update(this); // Its tick may be far off while all replicas are awake.
+
         wakeUnlessFollower();
         if (!stopped) {
             group.onPersisted(recordsPersisted, shard.nowNanos());
@@ -288,6 +298,7 @@ public final class HostedReplica
         boolean feeds = indexes.advance();
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
         long expiryNanos = storage.expireItems();
+        logShare.update(this);
         return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
     }
 

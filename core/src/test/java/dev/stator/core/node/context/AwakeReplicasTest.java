@@ -174,12 +174,12 @@ class AwakeReplicasTest {
     }
 
     @Test
-    void itTellsWhetherAnythingHasHappened() {
-        Replica replica = idleFor(ReplicationGroup.ASLEEP);
-        assertThat(awake.onTick(1, true)).isTrue();
-        assertThat(awake.onTick(2, true)).isFalse();
-        awake.remove(replica);
-        assertThat(awake.onTick(3, true)).isTrue();
-        assertThat(awake.onTick(4, true)).isFalse();
+    void urgentCampaignsHaveABoundOfTheirOwn() {
+        for (int i = 0; i < 3 * AwakeReplicas.CAMPAIGNS_MAX; i++) {
+            Replica replica = idleFor(0);
+            replica.wantsToLead = true;
+            awake.tickNow(replica, 1);
+        }
+        assertThat(campaigning).hasSize(2 * AwakeReplicas.CAMPAIGNS_MAX);
     }
 }

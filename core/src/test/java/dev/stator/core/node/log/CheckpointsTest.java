@@ -152,4 +152,15 @@ class CheckpointsTest {
         }
         assertThat(written).containsExactly(first, replica);
     }
+
+    @Test
+    void emptyLogsAreWrittenAFewAtATime() {
+        for (int i = 0; i <= Checkpoints.WRITTEN_MAX; i++) {
+            checkpoints.want(new Replica(0), SINCE);
+        }
+        checkpoints.onTick(SINCE);
+        assertThat(written).hasSize(Checkpoints.WRITTEN_MAX);
+        checkpoints.onTick(SINCE);
+        assertThat(checkpoints.isEmpty()).isTrue();
+    }
 }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class LogBudgetTest {
     /** A replica whose log is cut to what is still needed. */
-    private static final class Replica implements LogBudget.Holder {
+    private final class Replica implements LogBudget.Holder {
+        private final LogBudget.Share share = logs.new Share();
         private final boolean leads;
         private long neededBytes;
         private long bytes;
@@ -55,12 +56,12 @@ class LogBudgetTest {
         Replica followed = new Replica(false, 300, 0);
         Replica longest = new Replica(true, 700, 10);
         Replica shorter = new Replica(true, 400, 0);
-        logs.onTick(List.of(shorter, followed, longest), true, 0);
+        tick(List.of(shorter, followed, longest), 0);
         assertThat(List.of(followed.bytes, longest.bytes, shorter.bytes))
                 .containsExactly(300L, 10L, 400L);
 
         followed.bytes = 900;
-        logs.onTick(List.of(shorter, followed, longest), true, LogBudget.LOOK_EVERY_NANOS);
+        tick(List.of(shorter, followed, longest), LogBudget.LOOK_EVERY_NANOS);
         assertThat(shorter.bytes).isZero();
         assertThat(logs.hasRoom()).isTrue();
     }
@@ -68,19 +69,19 @@ class LogBudgetTest {
     /** Logs are long under load, whoever lags. */
     @Test
     void thereIsAlwaysRoomForTheFirstSnapshot() {
-        logs.onTick(List.of(new Replica(false, 5_000, 0)), true, 0);
+        tick(List.of(new Replica(false, 5_000, 0)), 0);
         assertThat(logs.hasRoom()).isTrue();
     }
 
     @Test
     void whatIsNeededLeavesNoRoomForMoreSnapshots() {
         Replica catchingUp = new Replica(true, 1_000, 1_000);
-        logs.onTick(List.of(catchingUp), true, 0);
+        tick(List.of(catchingUp), 0);
         assertThat(logs.hasRoom()).isFalse();
         catchingUp.neededBytes = 999;
-        logs.onTick(List.of(catchingUp), true, LogBudget.LOOK_EVERY_NANOS - 1);
+        tick(List.of(catchingUp), LogBudget.LOOK_EVERY_NANOS - 1);
         assertThat(logs.hasRoom()).as("looked at now and then").isFalse();
-        logs.onTick(List.of(catchingUp), true, LogBudget.LOOK_EVERY_NANOS);
+        tick(List.of(catchingUp), LogBudget.LOOK_EVERY_NANOS);
         assertThat(logs.hasRoom()).isTrue();
     }
 
@@ -93,18 +94,17 @@ class LogBudgetTest {
         }
         Replica cut = new Replica(true, 0, 0);
         replicas.add(cut);
-        boolean changed = false;
+
         long afterAMinute = 0;
         for (long now = 0; now < TimeUnit.MINUTES.toNanos(10); now += LogBudget.LOOK_EVERY_NANOS) {
-            logs.onTick(replicas, changed, now);
-            changed = false;
+            tick(replicas, now);
+
             for (Replica replica : replicas) {
                 boolean taken = logs.takes(replica, 2);
                 assertThat(taken || replica != cut).as("a log that can be cut").isTrue();
                 if (taken && replica != cut) {
                     replica.neededBytes += 2;
                     replica.bytes += 2;
-                    changed = true;
                 }
             }
             afterAMinute = now == TimeUnit.MINUTES.toNanos(1) ? logs.bytes() : afterAMinute;
@@ -113,34 +113,31 @@ class LogBudgetTest {
         assertThat(logs.bytes()).isBetween(BYTES_MAX * 9L / 10, (long) BYTES_MAX);
 
         replicas.forEach(replica -> replica.neededBytes = 0);
-        logs.onTick(replicas, true, TimeUnit.MINUTES.toNanos(11));
+        tick(replicas, TimeUnit.MINUTES.toNanos(11));
         assertThat(replicas).allMatch(replica -> logs.takes(replica, BYTES_MAX));
     }
 
     /** So that an idle node does nothing for its replicas, however many they are. */
     @Test
-    void logsThatDoNotChangeAreNotLookedAt() {
+    void onlyWhatReplicasReportIsCounted() {
         Replica replica = new Replica(true, 500, 0);
-        logs.onTick(List.of(replica), true, 0);
+        tick(List.of(replica), 0);
         replica.bytes = 600;
-        logs.onTick(List.of(replica), false, LogBudget.LOOK_EVERY_NANOS);
+        logs.onTick(List.of(replica), LogBudget.LOOK_EVERY_NANOS);
         assertThat(logs.bytes()).isEqualTo(500);
-
-        logs.onTick(List.of(replica), true, LogBudget.LOOK_EVERY_NANOS + 1);
+        tick(List.of(replica), 2 * LogBudget.LOOK_EVERY_NANOS);
         assertThat(logs.bytes()).isEqualTo(600);
-        replica.bytes = 700;
-        logs.onTick(List.of(replica), true, LogBudget.LOOK_EVERY_NANOS + 2);
-        assertThat(logs.bytes()).as("too early").isEqualTo(600);
-        logs.onTick(List.of(replica), false, 3 * LogBudget.LOOK_EVERY_NANOS);
-        assertThat(logs.bytes()).as("the change is remembered").isEqualTo(700);
+        replica.share.close();
+        tick(List.of(replica), 3 * LogBudget.LOOK_EVERY_NANOS);
+        assertThat(logs.bytes()).as("it was dropped").isZero();
     }
 
     @Test
     void whatCouldNotBeCutIsCutLaterThoughNothingChanges() {
         Replica replica = new Replica(true, 1_500, 400);
-        logs.onTick(List.of(new Replica(false, 1_500, 0)), true, 0);
+        tick(List.of(new Replica(false, 1_500, 0)), 0);
 
-        logs.onTick(List.of(replica), false, LogBudget.LOOK_EVERY_NANOS);
+        logs.onTick(List.of(replica), LogBudget.LOOK_EVERY_NANOS);
 
         assertThat(replica.bytes).isEqualTo(400);
     }
@@ -149,10 +146,15 @@ class LogBudgetTest {
     void writersThatPauseSaveUpNoMoreThanASecondsWorth() {
         Replica replica = new Replica(true, 520, 520);
         for (long second = 0; second < 600; second++) {
-            logs.onTick(List.of(replica), true, TimeUnit.SECONDS.toNanos(second));
+            tick(List.of(replica), TimeUnit.SECONDS.toNanos(second));
         }
 
         assertThat(logs.takes(replica, 9)).isTrue();
         assertThat(logs.takes(replica, 9)).isFalse();
+    }
+
+    private void tick(List<Replica> replicas, long nowNanos) {
+        replicas.forEach(replica -> replica.share.update(replica));
+        logs.onTick(replicas, nowNanos);
     }
 }
