@@ -216,6 +216,10 @@ public final class EventLoop implements AutoCloseable {
                 current.onTick(nowNanos);
                 current.afterBatch(nowNanos);
                 nextTick = nowNanos + current.tickNanos();
+                nowNanos = clock.getAsLong();
+                if (nowNanos - nextTick > 0) { // Tasks get their time however long a tick takes.
+                    nextTick = nowNanos + current.tickNanos();
+                }
                 return 0;
             }
             if (done > 0) {

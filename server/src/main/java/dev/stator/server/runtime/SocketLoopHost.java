@@ -18,6 +18,9 @@ public final class SocketLoopHost implements LoopHost {
     /** A question, its answer, what comes of that, and that there is nothing more. */
     private static final int TURNS_OF_A_TICK = 4;
 
+    /** How long busy loops keep the sockets waiting. Netty's own bound is as long as a lease. */
+    private static final long BUSY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final io.netty.channel.EventLoop sockets;
     private final LoopRound loops = new LoopRound();
     private final Runnable turn = this::turn;
@@ -27,6 +30,8 @@ public final class SocketLoopHost implements LoopHost {
     private @Nullable ScheduledFuture<?> tick;
 
     private long tickAtNanos;
+    private boolean isBusy;
+    private long busySinceNanos;
 
     public SocketLoopHost(io.netty.channel.EventLoop sockets) {
         this.sockets = sockets;
@@ -58,14 +63,25 @@ public final class SocketLoopHost implements LoopHost {
         return sockets.inEventLoop();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A loop reports its own failure.
     private void turn() {
+        if (!isBusy) {
+            busySinceNanos = System.nanoTime();
+        } else if (System.nanoTime() - busySinceNanos >= BUSY_NANOS_MAX
+                && !sockets.isShuttingDown()) {
+            isBusy = false;
+            sockets.schedule(turn, 0, TimeUnit.NANOSECONDS); // Unlike a task, it follows a poll.
+            return;
+        }
         turnScheduled.set(false);
-        goOn(loops.turn());
+        long idleNanos = loops.turn();
+        isBusy = idleNanos == 0;
+        goOn(idleNanos);
     }
 
     private void goOn(long idleNanos) {
         if (idleNanos == 0) {
-            wake(); // The sockets may have something to do in between.
+            wake();
         } else if (!loops.isEmpty()) {
             scheduleTick(idleNanos);
         }

@@ -385,4 +385,31 @@ class EventLoopTest {
             assertThat(closed.await(30, TimeUnit.SECONDS)).isTrue();
         }
     }
+
+    /**
+     * Else long ticks would follow each other, and leave no time for the answers that they ask for.
+     */
+    @Test
+    void aTickThatOutlastsItsPeriodIsFollowedByAPause() throws Exception {
+        AtomicLong clock = new AtomicLong();
+        CompletableFuture<Long> afterwards = new CompletableFuture<>();
+        try (EventLoop loop = new EventLoop(newThread(), failure::complete, clock::get)) {
+            CountDownLatch ticked = new CountDownLatch(1);
+            loop.start(
+                    owner(
+                            1_000,
+                            () -> {
+                                clock.addAndGet(5_000);
+                                ticked.countDown();
+                            },
+                            () -> {}));
+            loop.execute(() -> clock.set(1_000));
+            assertThat(ticked.await(30, TimeUnit.SECONDS)).isTrue();
+            for (int i = 0; i < 2_000; i++) {
+                loop.execute(() -> {});
+            }
+            loop.execute(() -> afterwards.complete(clock.get()));
+            assertThat(afterwards.get(30, TimeUnit.SECONDS)).isEqualTo(6_000);
+        }
+    }
 }

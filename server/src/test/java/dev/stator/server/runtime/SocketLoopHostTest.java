@@ -2,7 +2,9 @@ package dev.stator.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.server.transport.SocketThreads;
 import io.netty.channel.DefaultEventLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +50,39 @@ class SocketLoopHostTest extends EventLoopTest {
             http.submit(() -> {}).get(); // The thread has had its turn.
             often.start(owner(1_000_000, ticked::countDown, () -> {}));
             assertThat(ticked.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    /** Netty would run turns for a second before it looked at its sockets. */
+    @Test
+    void busyLoopsLetTheThreadPollItsSockets() throws Exception {
+        var threads = SocketThreads.start("sockets", 1);
+        var sockets = (io.netty.channel.SingleThreadEventLoop) threads.next();
+        CompletableFuture<Integer> polledAfterTasks = new CompletableFuture<>();
+        try (EventLoop loop = new EventLoop(new SocketLoopHost(sockets), failure::complete)) {
+            loop.start(owner(TimeUnit.DAYS.toNanos(1), () -> {}, () -> {}));
+            loop.execute(
+                    new Runnable() {
+                        private int tasks;
+
+                        @Override
+                        public void run() {
+                            if (tasks++ == 0) {
+                                sockets.executeAfterEventLoopIteration(
+                                        () -> polledAfterTasks.complete(tasks));
+                            }
+                            long endNanos = System.nanoTime() + 1_000_000;
+                            while (System.nanoTime() - endNanos < 0) {
+                                Thread.onSpinWait();
+                            }
+                            loop.execute(this);
+                        }
+                    });
+            assertThat(polledAfterTasks.get(30, TimeUnit.SECONDS))
+                    .as("tasks of 1 ms")
+                    .isLessThan(60);
+        } finally {
+            threads.shutdownGracefully(0, 30, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
 }
