@@ -9,7 +9,6 @@ import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.Groups;
 import dev.stator.model.admin.GroupCall.ListGroups;
 import dev.stator.model.admin.GroupCall.ListPartitions;
-import dev.stator.model.admin.GroupCall.Partition;
 import dev.stator.model.admin.GroupCall.Partitions;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.Nodes;
@@ -26,15 +25,16 @@ import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.client.MalformedAnswerException;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.Health;
-import dev.stator.tools.report.ScrubTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Function;
 
 /** Makes the calls of operators at one node. */
 public record AdminClient(WaitingClient client) {
@@ -82,39 +82,40 @@ public record AdminClient(WaitingClient client) {
         }
     }
 
-    /** Returns the groups of all pages. */
-    public List<Group> groups() throws IOException, InterruptedException {
-        List<Group> all = new ArrayList<>();
+    /** Takes the pages of a listing, of which a large cluster has more than fit into memory. */
+    public interface PageConsumer<P> {
+        void accept(P page) throws IOException;
+    }
+
+    private <P> void list(
+            Function<Optional<String>, OperatorCall<P>> callAfter,
+            Function<P, Optional<String>> last,
+            PageConsumer<P> pages)
+            throws IOException, InterruptedException {
         Optional<String> after = Optional.empty();
         do {
-            Groups page = ask(new ListGroups(after));
-            all.addAll(page.groups());
-            after = page.lastGroup();
+            P page = ask(callAfter.apply(after));
+            pages.accept(page);
+            after = last.apply(page);
         } while (after.isPresent());
+    }
+
+    /** Returns the groups of all pages, for tools that start a small cluster of their own. */
+    public List<Group> groups() throws IOException, InterruptedException {
+        List<Group> all = new ArrayList<>();
+        list(ListGroups::new, Groups::lastGroup, page -> all.addAll(page.groups()));
         return all;
     }
 
-    /** Returns the partitions of all pages. */
-    public List<Partition> partitions() throws IOException, InterruptedException {
-        List<Partition> all = new ArrayList<>();
-        Optional<String> after = Optional.empty();
-        do {
-            Partitions page = ask(new ListPartitions(after));
-            all.addAll(page.partitions());
-            after = page.lastGroup();
-        } while (after.isPresent());
-        return all;
+    public void partitions(PageConsumer<Partitions> pages)
+            throws IOException, InterruptedException {
+        list(ListPartitions::new, Partitions::lastGroup, pages);
     }
 
     /** Returns the global tables of all pages. */
     public List<ReplicatedTable> globalTables() throws IOException, InterruptedException {
         List<ReplicatedTable> all = new ArrayList<>();
-        Optional<String> after = Optional.empty();
-        do {
-            Replication page = ask(new ListReplication(after));
-            all.addAll(page.tables());
-            after = page.lastTable();
-        } while (after.isPresent());
+        list(ListReplication::new, Replication::lastTable, page -> all.addAll(page.tables()));
         return all;
     }
 
@@ -125,22 +126,24 @@ public record AdminClient(WaitingClient client) {
      *     exceed
      * @param checksFiles whether the nodes are to check their own files now
      */
-    public ScrubTable scrubs(Map<String, Long> wanted, boolean checksFiles)
+    public void scrubs(
+            Iterator<Map.Entry<String, Long>> wanted,
+            boolean checksFiles,
+            PageConsumer<Scrubs> pages)
             throws IOException, InterruptedException {
-        ScrubTable all = new ScrubTable();
-        Iterator<Map.Entry<String, Long>> left = wanted.entrySet().iterator();
-        Optional<String> after = Optional.empty();
-        do {
-            SequencedMap<String, Long> passes = new LinkedHashMap<>();
-            while (passes.size() < ListScrubs.PASSES_MAX && left.hasNext()) {
-                Map.Entry<String, Long> pass = left.next();
-                passes.put(pass.getKey(), pass.getValue());
-            }
-            Scrubs page = ask(new ListScrubs(after, passes, checksFiles && after.isEmpty()));
-            all.add(page);
-            after = page.lastGroup();
-        } while (after.isPresent());
-        return all;
+        list(
+                after -> new ListScrubs(after, nextPasses(wanted), checksFiles && after.isEmpty()),
+                Scrubs::lastGroup,
+                pages);
+    }
+
+    private static SequencedMap<String, Long> nextPasses(Iterator<Map.Entry<String, Long>> left) {
+        SequencedMap<String, Long> passes = new LinkedHashMap<>();
+        while (passes.size() < ListScrubs.PASSES_MAX && left.hasNext()) {
+            Map.Entry<String, Long> pass = left.next();
+            passes.put(pass.getKey(), pass.getValue());
+        }
+        return passes;
     }
 
     public Health health() throws IOException, InterruptedException {
@@ -161,7 +164,10 @@ public record AdminClient(WaitingClient client) {
 
     private void addReplication(Health health) throws IOException, InterruptedException {
         try {
-            health.addReplication(globalTables());
+            list(
+                    ListReplication::new,
+                    Replication::lastTable,
+                    page -> health.addReplication(page.tables()));
         } catch (
                 UnsupportedCallException
                         e) { // A cluster of an earlier version has no global tables.
@@ -176,9 +182,9 @@ public record AdminClient(WaitingClient client) {
     public Health health(boolean judgesArchive) throws IOException, InterruptedException {
         try {
             Health health = Health.of(ask(new ListNodes(false)));
-            groups().forEach(health::add);
+            list(ListGroups::new, Groups::lastGroup, page -> page.groups().forEach(health::add));
             try {
-                health.add(scrubs(Map.of(), false));
+                scrubs(Collections.emptyIterator(), false, health::add);
             } catch (UnsupportedCallException e) {
                 // A cluster of an earlier version has no scrub.
             }

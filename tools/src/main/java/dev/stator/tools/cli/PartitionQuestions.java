@@ -1,13 +1,12 @@
 package dev.stator.tools.cli;
 
 import dev.stator.model.admin.GroupCall.ListGroups;
-import dev.stator.model.admin.GroupCall.Partition;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.GroupTable;
 import dev.stator.tools.report.PartitionTable;
+import dev.stator.tools.report.Rows;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -53,7 +52,11 @@ final class PartitionQuestions {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            out.println(new PartitionTable(client.partitions()).byTable(asJson));
+            try (Rows rows = new Rows(asJson)) {
+                PartitionTable all = new PartitionTable(rows);
+                client.partitions(all::sumUp);
+                all.printTables(out);
+            }
             return ToolsCommand.OK;
         }
     }
@@ -78,15 +81,15 @@ final class PartitionQuestions {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            String name = table.getValue();
-            List<Partition> shown =
-                    client.partitions().stream()
-                            .filter(each -> name == null || name.equals(each.table()))
-                            .toList();
-            if (name != null && shown.isEmpty()) {
-                throw new IOException("there is no table '" + name + "'");
+            Optional<String> name = Optional.ofNullable(table.getValue());
+            try (Rows rows = new Rows(asJson)) {
+                PartitionTable shown = new PartitionTable(rows);
+                client.partitions(page -> shown.list(page, name));
+                if (name.isPresent() && rows.isEmpty()) {
+                    throw new IOException("there is no table '" + name.get() + "'");
+                }
+                shown.printPartitions(out);
             }
-            out.println(new PartitionTable(shown).byPartition(asJson));
             return ToolsCommand.OK;
         }
     }

@@ -3,11 +3,11 @@ package dev.stator.tools.cli;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
+import dev.stator.tools.report.Rows;
 import dev.stator.tools.report.ScrubTable;
 import dev.stator.tools.report.WantedScrub;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
+import java.util.Collections;
 import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -45,34 +45,50 @@ final class ScrubQuestion extends Question {
 
     @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-        ScrubTable first = list(client, Optional.empty());
+        try (Rows rows = new Rows(asJson)) {
+            return run(client, rows);
+        }
+    }
+
+    private int run(AdminClient client, Rows rows) throws IOException, InterruptedException {
+        ScrubTable first = new ScrubTable(rows, Optional.ofNullable(table.getValue()));
+        client.scrubs(Collections.emptyIterator(), false, first::add);
+        finish(client, first, rows, false);
         if (!now.<Boolean>getValue()) {
-            out.println(asJson ? first.asJson(List.of()) : first.forPeople());
+            first.print(out);
             return ToolsCommand.OK;
         }
         if (!first.isOn()) {
             throw new IOException("the scrub needs feature level 9, which is not in force");
         }
-        WantedScrub wanted = await(client);
-        out.println(asJson ? wanted.asJson() : wanted.forPeople());
+        WantedScrub wanted = new WantedScrub(first, table.getValue() == null);
+        await(client, wanted, rows);
+        wanted.print(out);
         return wanted.outcome() == WantedScrub.Outcome.EQUAL
                 ? ToolsCommand.OK
                 : ToolsCommand.FAILED;
     }
 
     /** Errors are waited out: healing a leader of the system group moves the control plane. */
-    private WantedScrub await(AdminClient client) throws IOException, InterruptedException {
-        WantedScrub wanted = new WantedScrub(table.getValue() == null);
+    private void await(AdminClient client, WantedScrub wanted, Rows rows)
+            throws IOException, InterruptedException {
         long movedNanos = System.nanoTime();
         while (true) {
             boolean isStalled = System.nanoTime() - movedNanos >= STALLED_NANOS;
             try {
-                if (wanted.take(list(client, Optional.of(wanted)))) {
+                ScrubTable listing = new ScrubTable(rows, Optional.ofNullable(table.getValue()));
+                WantedScrub.Tally tally = new WantedScrub.Tally();
+                client.scrubs(
+                        wanted.awaited(),
+                        wanted.asksForFiles(),
+                        page -> wanted.count(listing.add(page), tally));
+                finish(client, listing, rows, wanted.asksForObjects());
+                if (wanted.take(listing, tally)) {
                     movedNanos = System.nanoTime();
                     isStalled = false;
                 }
                 if (wanted.isDone() || isStalled) {
-                    return wanted;
+                    return;
                 }
             } catch (IOException e) {
                 if (isStalled || e instanceof RefusedCallException) {
@@ -83,20 +99,14 @@ final class ScrubQuestion extends Question {
         }
     }
 
-    private ScrubTable list(AdminClient client, Optional<WantedScrub> wanted)
+    private void finish(AdminClient client, ScrubTable all, Rows rows, boolean checksObjects)
             throws IOException, InterruptedException {
-        ScrubTable all =
-                client.scrubs(
-                        wanted.<Map<String, Long>>map(WantedScrub::awaited).orElse(Map.of()),
-                        wanted.filter(WantedScrub::asksForFiles).isPresent());
         if (all.isOn()) {
-            boolean checks = wanted.filter(WantedScrub::asksForObjects).isPresent();
-            all.addArchive(client.ask(new DescribeArchive(checks)));
+            all.addArchive(client.ask(new DescribeArchive(checksObjects)));
         }
         String name = table.getValue();
-        if (name != null && !all.keepOnly(name)) {
+        if (name != null && rows.isEmpty()) {
             throw new RefusedCallException("", "there is no table '" + name + "'");
         }
-        return all;
     }
 }

@@ -13,6 +13,7 @@ import dev.stator.model.admin.ScrubCall.Difference;
 import dev.stator.model.admin.ScrubCall.ScrubStatus;
 import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
 import dev.stator.model.admin.ScrubCall.ScrubbedNode;
+import dev.stator.model.admin.ScrubCall.Scrubs;
 import dev.stator.model.admin.WatchCall;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
@@ -165,8 +166,8 @@ public final class Health {
         }
     }
 
-    public void add(ScrubTable scrubs) {
-        isScrubbed = scrubs.isOn();
+    public void add(Scrubs scrubs) {
+        isScrubbed |= scrubs.on();
         for (ScrubbedGroup group : scrubs.groups()) {
             findings += group.findings().size();
             Optional<ScrubStatus> status = group.status();

@@ -4,17 +4,18 @@ import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.OperatorCallJson;
 import dev.stator.model.admin.GroupCall.Partition;
 import dev.stator.model.admin.GroupCall.Partitions;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The partitions of all pages of ListPartitions: one by one, or summed up by table. */
-public record PartitionTable(List<Partition> partitions) {
+public final class PartitionTable {
     private static final String PARTITION_ROW = "%-30s %-9s %-17s %-12s %10s %12s %8s %8s  %s";
     private static final String TABLE_ROW = "%-30s %10s %10s %12s %8s %8s %4s %9s";
 
@@ -22,11 +23,7 @@ public record PartitionTable(List<Partition> partitions) {
     private static final int SHOWN_DIGITS = 16;
 
     /** A column of the list of tables: its name in JSON, and what it sums up. */
-    private record Sum(String member, ToLongFunction<Partition> term) {
-        long of(List<Partition> table) {
-            return table.stream().mapToLong(term).sum();
-        }
-    }
+    private record Sum(String member, ToLongFunction<Partition> term) {}
 
     private static final List<Sum> SUMS =
             List.of(
@@ -38,21 +35,51 @@ public record PartitionTable(List<Partition> partitions) {
                     new Sum("Hot", each -> each.heat().equals("CALM") ? 0 : 1),
                     new Sum("Splitting", each -> each.split().isEmpty() ? 0 : 1));
 
-    public String byPartition(boolean asJson) {
-        return asJson
-                ? OperatorCallJson.write(new Partitions(partitions, Optional.empty())).written()
-                : lines(
-                        PARTITION_ROW.formatted(
-                                "table",
-                                "partition",
-                                "first key",
-                                "leader",
-                                "items",
-                                "bytes",
-                                "reads/s",
-                                "writes/s",
-                                "split"),
-                        partitions.stream().map(PartitionTable::row));
+    /** The sums of a table or index, whose name begins with that of its table. */
+    private static final class Totals {
+        final long[] sums = new long[SUMS.size()];
+        final int tableLength;
+
+        Totals(int tableLength) {
+            this.tableLength = tableLength;
+        }
+    }
+
+    /** By name, a space and account. Only the key has them, since there may be 250,000 tables. */
+    private final Map<String, Totals> tables = new TreeMap<>();
+
+    private final Rows rows;
+
+    public PartitionTable(Rows rows) {
+        this.rows = rows;
+    }
+
+    /** Adds a row for each partition, or for those of one table and its indexes. */
+    public void list(Partitions page, Optional<String> table) throws IOException {
+        for (Partition each : page.partitions()) {
+            if (table.map(each.table()::equals).orElse(true)) {
+                rows.add(
+                        rows.isJson()
+                                ? OperatorCallJson.write(each).written()
+                                : row(each).stripTrailing());
+            }
+        }
+    }
+
+    public void printPartitions(PrintStream out) throws IOException {
+        print(
+                "Partitions",
+                PARTITION_ROW.formatted(
+                        "table",
+                        "partition",
+                        "first key",
+                        "leader",
+                        "items",
+                        "bytes",
+                        "reads/s",
+                        "writes/s",
+                        "split"),
+                out);
     }
 
     private static String row(Partition each) {
@@ -68,20 +95,27 @@ public record PartitionTable(List<Partition> partitions) {
                 remark(each));
     }
 
-    public String byTable(boolean asJson) {
-        Map<String, List<Partition>> tables =
-                partitions.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        each -> name(each) + " " + each.account(),
-                                        TreeMap::new,
-                                        Collectors.toList()));
-        if (asJson) {
-            Json all =
-                    new Json.Arr(tables.values().stream().map(PartitionTable::tableJson).toList());
-            return new Json.Obj(List.of(new Json.Member("Tables", all))).written();
+    public void sumUp(Partitions page) {
+        for (Partition each : page.partitions()) {
+            Totals totals =
+                    tables.computeIfAbsent(
+                            name(each) + " " + each.account(),
+                            _ -> new Totals(each.table().length()));
+            Arrays.setAll(totals.sums, i -> totals.sums[i] + SUMS.get(i).term().applyAsLong(each));
         }
-        return lines(
+    }
+
+    public void printTables(PrintStream out) throws IOException {
+        for (Map.Entry<String, Totals> table : tables.entrySet()) {
+            String name = table.getKey().substring(0, table.getKey().lastIndexOf(' '));
+            String account = table.getKey().substring(name.length() + 1);
+            rows.add(
+                    rows.isJson()
+                            ? tableJson(account, name, table.getValue()).written()
+                            : tableRow(name, table.getValue()));
+        }
+        print(
+                "Tables",
                 TABLE_ROW.formatted(
                         "table",
                         "partitions",
@@ -91,22 +125,25 @@ public record PartitionTable(List<Partition> partitions) {
                         "writes/s",
                         "hot",
                         "splitting"),
-                tables.values().stream().map(PartitionTable::tableRow));
+                out);
     }
 
-    private static String tableRow(List<Partition> table) {
-        List<Object> cells = new ArrayList<>(List.of(name(table.getFirst())));
-        SUMS.forEach(sum -> cells.add(sum.of(table)));
+    private static String tableRow(String name, Totals totals) {
+        List<Object> cells = new ArrayList<>(List.of(name));
+        Arrays.stream(totals.sums).forEach(cells::add);
         return TABLE_ROW.formatted(cells.toArray());
     }
 
-    private static Json tableJson(List<Partition> table) {
+    private static Json tableJson(String account, String name, Totals totals) {
+        String index = name.substring(Math.min(totals.tableLength + 1, name.length()));
         List<Json.Member> members = new ArrayList<>();
-        members.add(new Json.Member("Account", new Json.Text(table.getFirst().account())));
-        members.add(new Json.Member("Table", new Json.Text(table.getFirst().table())));
-        members.add(new Json.Member("Index", new Json.Text(table.getFirst().index())));
-        for (Sum sum : SUMS) {
-            members.add(new Json.Member(sum.member(), new Json.Raw(Long.toString(sum.of(table)))));
+        members.add(new Json.Member("Account", new Json.Text(account)));
+        members.add(new Json.Member("Table", new Json.Text(name.substring(0, totals.tableLength))));
+        members.add(new Json.Member("Index", new Json.Text(index)));
+        for (int i = 0; i < SUMS.size(); i++) {
+            members.add(
+                    new Json.Member(
+                            SUMS.get(i).member(), new Json.Raw(Long.toString(totals.sums[i]))));
         }
         return new Json.Obj(members);
     }
@@ -133,9 +170,12 @@ public record PartitionTable(List<Partition> partitions) {
                 };
     }
 
-    private static String lines(String header, Stream<String> rows) {
-        return Stream.concat(Stream.of(header), rows)
-                .map(String::stripTrailing)
-                .collect(Collectors.joining(System.lineSeparator()));
+    private void print(String member, String header, PrintStream out) throws IOException {
+        if (rows.isJson()) {
+            rows.printWithin("{\"" + member + "\":[]}", out);
+        } else {
+            out.println(header);
+            rows.print(out);
+        }
     }
 }

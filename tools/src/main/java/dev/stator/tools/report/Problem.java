@@ -2,8 +2,8 @@ package dev.stator.tools.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
 
@@ -155,7 +155,10 @@ public final class Problem {
     private final String node;
     private final String detail;
     private final List<String> groups = new ArrayList<>();
-    private final Set<String> tables = new TreeSet<>();
+
+    /** The first by name, and one more, which shows that there are others. */
+    private final NavigableSet<String> tables = new TreeSet<>();
+
     private long partitions;
 
     /**
@@ -179,6 +182,9 @@ public final class Problem {
     void add(String group, String table) {
         partitions++;
         tables.add(GroupTable.nameOf(table));
+        if (tables.size() > NAMED_MAX + 1) {
+            tables.pollLast();
+        }
         if (groups.size() < NAMED_MAX) {
             groups.add(group);
         }

@@ -3,61 +3,93 @@ package dev.stator.tools.report;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.OperatorCallJson;
 import dev.stator.model.admin.ArchiveCall.Archive;
+import dev.stator.model.admin.ScrubCall.Difference;
 import dev.stator.model.admin.ScrubCall.FileCheck;
 import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
 import dev.stator.model.admin.ScrubCall.ScrubbedNode;
 import dev.stator.model.admin.ScrubCall.Scrubs;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** All pages of one listing by ListScrubs. */
 public final class ScrubTable {
     private static final String ROW = "%-9s %-30s %-18s %s";
 
-    private final List<ScrubbedGroup> groups = new ArrayList<>();
+    private final Rows rows;
+    private final Optional<String> table;
+
+    /** Empty where all tables are listed. */
+    private final Set<String> groupsOfTable = new HashSet<>();
+
     private List<ScrubbedNode> nodes = List.of();
     private Optional<ScrubbedArchive> archive = Optional.empty();
     private LossTable losses = LossTable.NONE;
     private long lost;
     private boolean isOn;
 
-    public void add(Scrubs page) {
-        groups.addAll(page.groups());
-        if (nodes.isEmpty()) {
+    /**
+     * @param rows loses the rows of an earlier listing
+     * @param table leaves out the nodes' files, and all groups but those of this table and its
+     *     indexes
+     */
+    public ScrubTable(Rows rows, Optional<String> table) throws IOException {
+        this.rows = rows;
+        this.table = table;
+        rows.clear();
+    }
+
+    /** Returns the groups of the page that are not left out. */
+    public List<ScrubbedGroup> add(Scrubs page) throws IOException {
+        List<ScrubbedGroup> kept =
+                page.groups().stream()
+                        .filter(group ->
+                                table.map(GroupTable.nameOf(group.table())::equals).orElse(true))
+                        .toList();
+        for (ScrubbedGroup group : kept) {
+            addRows(group);
+        }
+        if (table.isPresent()) {
+            kept.forEach(group -> groupsOfTable.add(group.group()));
+        } else if (nodes.isEmpty()) {
             nodes = page.nodes();
         }
         isOn |= page.on();
+        return kept;
     }
 
+    private void addRows(ScrubbedGroup group) throws IOException {
+        if (rows.isJson()) {
+            rows.add(OperatorCallJson.write(group).written());
+            return;
+        }
+        rows.add(
+                ROW.formatted(
+                        group.group(),
+                        GroupTable.nameOf(group.table()),
+                        group.status().map(ScrubLines::verified).orElse("unknown"),
+                        ScrubLines.against(group)));
+        for (Difference finding : group.findings()) {
+            rows.add("  " + ScrubLines.describe(finding));
+        }
+    }
+
+    /** Follows the last page. */
     public void addArchive(Archive answer) {
-        archive = ScrubbedArchive.of(answer);
+        archive =
+                ScrubbedArchive.of(answer)
+                        .map(all -> table.isPresent() ? all.about(groupsOfTable) : all);
         losses = LossTable.of(answer);
-        lost = losses.count();
-    }
-
-    /**
-     * Drops the nodes' files and all groups but those of a table and its indexes. Returns whether
-     * any are left.
-     */
-    public boolean keepOnly(String table) {
-        groups.removeIf(group -> !GroupTable.nameOf(group.table()).equals(table));
-        nodes = List.of();
-        Set<String> kept = groups.stream().map(ScrubbedGroup::group).collect(Collectors.toSet());
-        archive = archive.map(all -> all.about(kept));
-        lost = losses.countOf(table);
-        return !groups.isEmpty();
+        lost = table.isPresent() ? losses.countOf(table.get()) : losses.count();
     }
 
     /** Returns whether the cluster has the feature level of the scrub. */
     public boolean isOn() {
         return isOn;
-    }
-
-    List<ScrubbedGroup> groups() {
-        return groups;
     }
 
     List<ScrubbedNode> nodes() {
@@ -73,22 +105,22 @@ public final class ScrubTable {
         return lost;
     }
 
-    public String forPeople() {
-        return forPeople(archive);
+    public void print(PrintStream out) throws IOException {
+        if (rows.isJson()) {
+            printJson(List.of(), out);
+        } else {
+            printForPeople(archive, out);
+        }
     }
 
-    String forPeople(Optional<ScrubbedArchive> shown) {
+    boolean isJson() {
+        return rows.isJson();
+    }
+
+    void printForPeople(Optional<ScrubbedArchive> shown, PrintStream out) throws IOException {
+        out.println(ROW.formatted("partition", "table", "verified", "against"));
+        rows.print(out);
         List<String> lines = new ArrayList<>();
-        lines.add(ROW.formatted("partition", "table", "verified", "against"));
-        for (ScrubbedGroup group : groups) {
-            lines.add(
-                    ROW.formatted(
-                            group.group(),
-                            GroupTable.nameOf(group.table()),
-                            group.status().map(ScrubLines::verified).orElse("unknown"),
-                            ScrubLines.against(group)));
-            group.findings().forEach(finding -> lines.add("  " + ScrubLines.describe(finding)));
-        }
         nodes.forEach(node ->
                 lines.add(
                         "files of %s: %s"
@@ -100,7 +132,7 @@ public final class ScrubTable {
         if (!isOn) {
             lines.add("the scrub begins at feature level 9");
         }
-        return String.join(System.lineSeparator(), lines);
+        lines.forEach(out::println);
     }
 
     private static String files(FileCheck files) {
@@ -114,13 +146,13 @@ public final class ScrubTable {
     /**
      * @param first members that come before the listing
      */
-    public String asJson(List<Json.Member> first) {
+    void printJson(List<Json.Member> first, PrintStream out) throws IOException {
         List<Json.Member> members = new ArrayList<>(first);
         members.addAll(
-                OperatorCallJson.write(new Scrubs(isOn, groups, nodes, Optional.empty()))
+                OperatorCallJson.write(new Scrubs(isOn, List.of(), nodes, Optional.empty()))
                         .members());
         archive.ifPresent(told -> members.add(new Json.Member("Archive", told.asJson())));
         members.add(new Json.Member("Losses", new Json.Raw(Long.toString(lost))));
-        return new Json.Obj(members).written();
+        rows.printWithin(new Json.Obj(members).written(), out);
     }
 }

@@ -5,14 +5,17 @@ import dev.stator.model.admin.ScrubCall.FileCheck;
 import dev.stator.model.admin.ScrubCall.Pass;
 import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
 import dev.stator.model.admin.ScrubCall.ScrubbedNode;
-import java.util.HashMap;
+import io.netty.util.collection.LongObjectHashMap;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 
 /**
  * Follows the passes that an operator has asked for. Only a pass counts that began after its group
@@ -20,13 +23,14 @@ import java.util.stream.Stream;
  */
 public final class WantedScrub {
     /** The number of each group's last pass when it was first listed. */
-    private final Map<String, Long> before = new HashMap<>();
+    private final LongObjectHashMap<Long> before = new LongObjectHashMap<>();
 
     /** The nodes that have answered a request to check their files. */
     private final Set<String> checking = new HashSet<>();
 
     private final WantedCheck objects = new WantedCheck();
-    private ScrubTable last = new ScrubTable();
+    private ScrubTable last;
+    private Tally tally = new Tally();
     private boolean asksForFiles;
 
     /** The outcome, the worst last. */
@@ -36,20 +40,66 @@ public final class WantedScrub {
         FINDINGS
     }
 
+    /** What the groups of one listing add up to. */
+    public static final class Tally {
+        private long groups;
+        private long unended;
+        private long notVerified;
+        private long withFindings;
+
+        /** A hash of how far the passes are that have not ended. */
+        private long progress;
+
+        /** For each page, the groups that have answered once and lack their pass. */
+        private final List<long[]> awaited = new ArrayList<>();
+    }
+
     /**
+     * @param first a listing from before the request
      * @param checksFiles whether the nodes are to check their own files too
      */
-    public WantedScrub(boolean checksFiles) {
+    public WantedScrub(ScrubTable first, boolean checksFiles) {
+        this.last = first;
         this.asksForFiles = checksFiles;
     }
 
     /** Returns the groups that still lack their pass, with the number that it must exceed. */
-    public SequencedMap<String, Long> awaited() {
-        SequencedMap<String, Long> awaited = new LinkedHashMap<>();
-        last.groups().stream()
-                .filter(group -> before.containsKey(group.group()) && !hasEnded(group))
-                .forEach(group -> awaited.put(group.group(), before.get(group.group())));
-        return awaited;
+    public Iterator<Map.Entry<String, Long>> awaited() {
+        return tally.awaited.stream()
+                .flatMapToLong(Arrays::stream)
+                .mapToObj(group -> Map.entry(Long.toUnsignedString(group), before.get(group)))
+                .iterator();
+    }
+
+    /** Counts a page of the listing that is under way. */
+    public void count(List<ScrubbedGroup> page, Tally into) {
+        LongStream.Builder awaited = LongStream.builder();
+        for (ScrubbedGroup group : page) {
+            long id = Long.parseUnsignedLong(group.group());
+            if (group.answers()) {
+                before.putIfAbsent(id, group.begunPass());
+            }
+            long passBefore = before.getOrDefault(id, Long.MAX_VALUE);
+            boolean hasEnded = group.endedPass() > passBefore;
+            into.groups++;
+            if (!hasEnded) {
+                into.unended++;
+                into.progress =
+                        31 * (31 * into.progress + group.begunPass() + 1)
+                                + group.runningPass().map(Pass::bytes).orElse(0L);
+                if (before.containsKey(id)) {
+                    awaited.add(id);
+                }
+            }
+            if (!hasEnded || group.lastPass().filter(Pass::complete).isEmpty()) {
+                into.notVerified++;
+            }
+            if (group.findings().stream()
+                    .anyMatch(each -> each.open() || each.pass() > passBefore)) {
+                into.withFindings++;
+            }
+        }
+        into.awaited.add(awaited.build().toArray());
     }
 
     public boolean asksForFiles() {
@@ -65,12 +115,10 @@ public final class WantedScrub {
      * Takes the listing that has answered the present wishes, and returns whether anything has
      * moved.
      */
-    public boolean take(ScrubTable listing) {
-        List<Long> progressBefore = progress();
+    public boolean take(ScrubTable listing, Tally counted) {
+        boolean hasMoved = counted.progress != tally.progress;
         last = listing;
-        listing.groups().stream()
-                .filter(ScrubbedGroup::answers)
-                .forEach(group -> before.putIfAbsent(group.group(), group.begunPass()));
+        tally = counted;
         List<ScrubbedNode> answering =
                 listing.nodes().stream().filter(ScrubbedNode::answers).toList();
         if (asksForFiles) {
@@ -86,7 +134,7 @@ public final class WantedScrub {
                                                         .flatMap(FileCheck::checked)
                                                         .isEmpty()));
         return objects.take(listing.archive())
-                || !progress().equals(progressBefore)
+                || hasMoved
                 || answering.stream().anyMatch(WantedScrub::isChecking);
     }
 
@@ -94,68 +142,40 @@ public final class WantedScrub {
         return node.files().filter(FileCheck::checking).isPresent();
     }
 
-    private List<Long> progress() {
-        return last.groups().stream()
-                .filter(group -> !hasEnded(group))
-                .flatMap(group ->
-                        Stream.of(
-                                group.begunPass(), group.runningPass().map(Pass::bytes).orElse(0L)))
-                .toList();
-    }
-
-    private boolean hasEnded(ScrubbedGroup group) {
-        return group.endedPass() > passBefore(group);
-    }
-
-    private long passBefore(ScrubbedGroup group) {
-        return before.getOrDefault(group.group(), Long.MAX_VALUE);
-    }
-
     public boolean isDone() {
         return !asksForFiles
                 && objects.isDone()
-                && last.groups().stream().allMatch(this::hasEnded)
+                && tally.unended == 0
                 && last.nodes().stream().noneMatch(WantedScrub::isChecking);
-    }
-
-    private long withFindings() {
-        return last.groups().stream()
-                .filter(group ->
-                        group.findings().stream()
-                                .anyMatch(finding ->
-                                        finding.open() || finding.pass() > passBefore(group)))
-                .count();
     }
 
     private long damagedFiles() {
         return last.nodes().stream().mapToLong(node -> node.damagedFiles().size()).sum();
     }
 
-    private long notVerified() {
-        return last.groups().stream()
-                .filter(group ->
-                        !hasEnded(group) || group.lastPass().filter(Pass::complete).isEmpty())
-                .count();
-    }
-
     public Outcome outcome() {
-        if (withFindings() + damagedFiles() + objects.findings() + last.lost() > 0) {
+        if (tally.withFindings + damagedFiles() + objects.findings() + last.lost() > 0) {
             return Outcome.FINDINGS;
         }
-        return notVerified() == 0 && isDone() && objects.isVerified()
+        return tally.notVerified == 0 && isDone() && objects.isVerified()
                 ? Outcome.EQUAL
                 : Outcome.NOT_VERIFIED;
     }
 
-    public String forPeople() {
-        String all = Problem.counted(last.groups().size(), "partition");
+    public void print(PrintStream out) throws IOException {
+        if (last.isJson()) {
+            last.printJson(
+                    List.of(new Json.Member("Status", new Json.Text(outcome().name()))), out);
+            return;
+        }
+        String all = Problem.counted(tally.groups, "partition");
         String verdict =
                 switch (outcome()) {
                     case EQUAL -> "equal: all copies of " + all;
                     case NOT_VERIFIED ->
                             "not verified: %d of %s%s"
                                     .formatted(
-                                            notVerified(),
+                                            tally.notVerified,
                                             all,
                                             objects.isVerified()
                                                     ? ""
@@ -163,22 +183,20 @@ public final class WantedScrub {
                     case FINDINGS ->
                             "findings: in %d of %s, %s%s; %d not verified"
                                     .formatted(
-                                            withFindings(),
+                                            tally.withFindings,
                                             all,
                                             Problem.counted(damagedFiles(), "damaged file"),
                                             objects.findings() == 0
                                                     ? ""
                                                     : ", %d in the archive"
                                                             .formatted(objects.findings()),
-                                            notVerified());
+                                            tally.notVerified);
                 };
-        return last.forPeople(objects.result())
-                + System.lineSeparator()
-                + verdict
-                + (last.lost() == 0 ? "" : "; lost backups and recovery windows: " + last.lost());
-    }
-
-    public String asJson() {
-        return last.asJson(List.of(new Json.Member("Status", new Json.Text(outcome().name()))));
+        last.printForPeople(objects.result(), out);
+        out.println(
+                verdict
+                        + (last.lost() == 0
+                                ? ""
+                                : "; lost backups and recovery windows: " + last.lost()));
     }
 }

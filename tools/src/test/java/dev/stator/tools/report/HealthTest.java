@@ -293,15 +293,14 @@ class HealthTest {
 
     @Test
     void anOverduePartitionIsAProblemAndANewOneIsNot() {
-        ScrubTable scrubs = new ScrubTable();
-        scrubs.add(
+        var scrubs =
                 Answers.scrubs(
                         """
                         {"On":true,"Nodes":[],"Groups":[
                           {"Group":"3","Table":"old","Answers":true,"Verified":"2027-01-01T00:00:00Z",
                            "AgeSeconds":200000,"Overdue":true,"Findings":[]},
                           {"Group":"4","Table":"new","Answers":true,"AgeSeconds":5,"Overdue":false,"Findings":[]}]}
-                        """));
+                        """);
         Health health = Health.of(Answers.nodes("{'Nodes':[]}"));
         health.add(scrubs);
 

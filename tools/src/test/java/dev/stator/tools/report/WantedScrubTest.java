@@ -3,6 +3,11 @@ package dev.stator.tools.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.tools.report.WantedScrub.Outcome;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of {@code scrub --now} on the archive, where the partitions are all equal. */
@@ -11,23 +16,35 @@ class WantedScrubTest {
     private static final String NOW = "\"2027-01-01T01:00:00Z\"";
     private static final String CHECKED = "\"Checked\":" + NOW;
 
-    private final WantedScrub wanted = new WantedScrub(false);
+    private final WantedScrub wanted;
     private int pass;
 
-    private void take(String archive) {
-        ScrubTable listing = new ScrubTable();
-        listing.add(
-                Answers.scrubs(
-                        """
-                        {"On":true,"Nodes":[],"Groups":[{"Group":"3","Table":"t","Answers":true,
-                         "AgeSeconds":0,"Overdue":false,"Findings":[],
-                         "LastPass":{"Number":%d,"Bytes":1,"Complete":true,"Copies":["a"],"Missed":[],
-                          "Indexes":0,"MissedIndexes":0,"Archive":"COMPARED"}}]}
-                        """
-                                .formatted(++pass)));
+    WantedScrubTest() throws IOException {
+        wanted = new WantedScrub(new ScrubTable(new Rows(false), Optional.empty()), false);
+    }
+
+    private String printed() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        wanted.print(new PrintStream(out, true, StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8).strip();
+    }
+
+    private void take(String archive) throws IOException {
+        ScrubTable listing = new ScrubTable(new Rows(false), Optional.of("t"));
+        WantedScrub.Tally tally = new WantedScrub.Tally();
+        wanted.count(
+                listing.add(
+                        Answers.scrubs(
+                                """
+                                {"On":true,"Nodes":[],"Groups":[{"Group":"3","Table":"t","Answers":true,
+                                 "AgeSeconds":0,"Overdue":false,"Findings":[],
+                                 "LastPass":{"Number":%d,"Bytes":1,"Complete":true,"Copies":["a"],"Missed":[],
+                                  "Indexes":0,"MissedIndexes":0,"Archive":"COMPARED"}}]}
+                                """
+                                        .formatted(++pass))),
+                tally);
         listing.addArchive(Answers.archive("{'Now':%s,%s}".formatted(NOW, archive)));
-        listing.keepOnly("t");
-        wanted.take(listing);
+        wanted.take(listing, tally);
     }
 
     private static String finding(String kind, String found, boolean isOpen, int group) {
@@ -37,7 +54,7 @@ class WantedScrubTest {
     }
 
     @Test
-    void theCheckIsAskedForAgainUntilOneHasBegunAfterTheRequest() {
+    void theCheckIsAskedForAgainUntilOneHasBegunAfterTheRequest() throws IOException {
         assertThat(wanted.asksForObjects()).isTrue();
         take("\"Checking\":true");
         assertThat(wanted.asksForObjects()).isFalse();
@@ -46,22 +63,22 @@ class WantedScrubTest {
         assertThat(wanted.asksForObjects()).isTrue();
         take(CHECKED);
         assertThat(wanted.isDone()).isTrue();
-        assertThat(wanted.forPeople()).contains("a, archive", "archive: checked", "equal:");
+        assertThat(printed()).contains("a, archive", "archive: checked", "equal:");
     }
 
     @Test
-    void anArchiveThatIsAwayIsNotVerified() {
+    void anArchiveThatIsAwayIsNotVerified() throws IOException {
         for (int i = 0; i < WantedCheck.FAILURES_MAX; i++) {
             assertThat(wanted.isDone()).isFalse();
             take("\"Checking\":true,\"Error\":\"refused\"");
         }
         assertThat(wanted.isDone()).isTrue();
         assertThat(wanted.outcome()).isEqualTo(Outcome.NOT_VERIFIED);
-        assertThat(wanted.forPeople()).contains("fails: refused").endsWith("the archive's objects");
+        assertThat(printed()).contains("fails: refused").endsWith("the archive's objects");
     }
 
     @Test
-    void onlyOpenAndNewFindingsOfTheListedGroupsCount() {
+    void onlyOpenAndNewFindingsOfTheListedGroupsCount() throws IOException {
         take("\"Checking\":true");
         assertThat(outcomeOf(finding("HOLE", EARLIER, true, 3))).isEqualTo(Outcome.FINDINGS);
         assertThat(outcomeOf(finding("OBJECT_MISSING", NOW, false, 3))).isEqualTo(Outcome.FINDINGS);
@@ -71,21 +88,21 @@ class WantedScrubTest {
     }
 
     @Test
-    void aFindingThatWasClosedBeforeTheCheckIsNotRepeated() {
+    void aFindingThatWasClosedBeforeTheCheckIsNotRepeated() throws IOException {
         take("\"Checking\":true");
         take(finding("OBJECT_ALTERED", EARLIER, false, 3));
-        assertThat(wanted.forPeople()).doesNotContain("object altered");
+        assertThat(printed()).doesNotContain("object altered");
         take(finding("OBJECT_ALTERED", NOW, false, 3));
-        assertThat(wanted.forPeople()).contains("object altered in partition 3 (closed)");
+        assertThat(printed()).contains("object altered in partition 3 (closed)");
     }
 
-    private Outcome outcomeOf(String archive) {
+    private Outcome outcomeOf(String archive) throws IOException {
         take(archive);
         return wanted.outcome();
     }
 
     @Test
-    void aLostBackupOfTheListedTableCounts() {
+    void aLostBackupOfTheListedTableCounts() throws IOException {
         String lost =
                 CHECKED
                         + ",'LostBackups':1,'Losses':[{'Kind':'BACKUP','Id':'b','Detail':'','Table':";
