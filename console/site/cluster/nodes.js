@@ -3,7 +3,7 @@ import { bytes, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, bar, card, facts, heading, notice, shown } from '../ui/parts.js';
-import { nodeLink, ownerName, useNodes, usePages } from './calls.js';
+import { nodeLink, ownerName, useListing, useNodes } from './calls.js';
 import { nodeFacts, NodePage, nodeStatus } from './node.js';
 
 /** @param {ListedNode} node */
@@ -40,21 +40,25 @@ const GROUP_COLUMNS = [
   },
 ];
 
+/** @param {Group} group */
+const flaws = (group) => group.Members.filter(({ State }) => State !== 'OK').length;
+
 function UnhealthyPartitions() {
-  const pages = usePages('ListGroups');
-  const isUnhealthy = (/** @type {Group} */ group) =>
-    !group.Leader || group.Members.some(({ State }) => State !== 'OK');
+  const groups = useListing('ListGroups', {
+    rowsOf: (page) => page.Groups,
+    keeps: (group) => !group.Leader || flaws(group) > 0,
+    order: (a, b) => Number(!b.Leader) - Number(!a.Leader) || flaws(b) - flaws(a),
+  });
   return card(
     'Partitions that need attention',
-    shown(pages, (all) =>
+    shown(groups, ({ rows, next }) => [
+      groups.extent,
       listing({
         columns: GROUP_COLUMNS,
-        rows: all.flatMap((page) => page.Groups).filter(isUnhealthy),
-        whenEmpty: all.at(-1)?.LastGroup
-          ? 'None so far…'
-          : 'Every partition has a leader, and all its replicas are up to date.',
+        rows,
+        whenEmpty: next ? 'None so far…' : 'Every partition has a leader, and all its replicas are up to date.',
       }),
-    ),
+    ]),
   );
 }
 

@@ -4,7 +4,7 @@ import { bytes, count, counted, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, choice, empty, heading, shown } from '../ui/parts.js';
-import { nodeLink, ownerName, REFRESH_MILLIS, useAnswer, usePages } from './calls.js';
+import { nodeLink, ownerName, REFRESH_MILLIS, useAnswer, useListing } from './calls.js';
 import { HeatPlot } from './heat-map.js';
 
 /** @import {Access} from './heat-map.js' */
@@ -60,11 +60,12 @@ const FILTER = {
 /** @param {Partition} partition */
 const requests = (partition) => partition.ReadsPerSecond + partition.WritesPerSecond;
 
-/** @param {Partition[]} partitions */
-function list(partitions, whenEmpty = 'There are no partitions.') {
-  const rows = partitions.toSorted((a, b) => requests(b) - requests(a) || b.SizeBytes - a.SizeBytes);
-  return listing({ columns: COLUMNS, rows, filter: FILTER, whenEmpty });
-}
+/** @param {Partition} a @param {Partition} b */
+const busiestFirst = (a, b) => requests(b) - requests(a) || b.SizeBytes - a.SizeBytes;
+
+/** @param {Partition[]} rows */
+const list = (rows, whenEmpty = 'There are no partitions.') =>
+  listing({ columns: COLUMNS, rows, filter: FILTER, whenEmpty });
 
 /** @param {Heat} map @param {Access} access */
 function heatMap(map, access) {
@@ -79,15 +80,15 @@ function heatMap(map, access) {
 
 /** @param {{Table?: string, Account?: string}} props */
 function Listed({ Table, Account }) {
-  const pages = usePages('ListPartitions');
-  const isPartial = pages.value?.at(-1)?.LastGroup !== undefined;
-  const isAsked = (/** @type {Partition} */ each) =>
-    (!Table || each.Table === Table) && (!Account || each.Account === Account);
+  const partitions = useListing('ListPartitions', {
+    rowsOf: (page) => page.Partitions,
+    keeps: (each) => (!Table || each.Table === Table) && (!Account || each.Account === Account),
+    order: busiestFirst,
+    only: { Table, Account },
+  });
   return card(
-    isPartial ? 'Busiest first (still loading)' : 'Busiest first',
-    shown(pages, (all) =>
-      list(all.flatMap((page) => page.Partitions).filter(isAsked), isPartial ? 'None so far…' : undefined),
-    ),
+    'Busiest first',
+    shown(partitions, ({ rows, next }) => [partitions.extent, list(rows, next && 'None so far…')]),
   );
 }
 
@@ -106,6 +107,6 @@ export default function Partitions({ path: [Table, Account] }) {
       shown(heat, (map) => heatMap(map, access)),
       [choice('Requests', access, setAccess, ACCESSES), choice('Time span', Seconds, setSeconds, SPANS)],
     )}
-    ${needsListing ? h(Listed, { Table, Account }) : total > 0 && card('Busiest first', list(Rows.map((row) => row.Partition)))}
+    ${needsListing ? h(Listed, { Table, Account }) : total > 0 && card('Busiest first', list(Rows.map((row) => row.Partition).sort(busiestFirst)))}
   `;
 }

@@ -2,7 +2,7 @@ import { count, counted, duration, time, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { nodeLink, ownerName, usePages } from './calls.js';
+import { nodeLink, ownerName, useListing } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
@@ -47,25 +47,36 @@ const NODE_COLUMNS = [
   },
 ];
 
+const NO_SUMS = { verified: 0, open: 0, overdue: 0, oldest: 0 };
+
+/** @param {ScrubbedGroup[]} groups */
+function sum(groups, before = NO_SUMS) {
+  const verified = groups.filter((group) => group.Verified);
+  return {
+    verified: before.verified + verified.length,
+    open: groups.reduce((open, group) => open + openFindings(group), before.open),
+    overdue: before.overdue + groups.filter((group) => group.Overdue).length,
+    oldest: verified.reduce((age, group) => Math.max(age, group.AgeSeconds ?? 0), before.oldest),
+  };
+}
+
 export default function Scrub() {
-  const pages = usePages('ListScrubs');
+  const groups = useListing('ListScrubs', {
+    rowsOf: (page) => page.Groups,
+    order: (a, b) => openFindings(b) - openFindings(a) || Number(b.Overdue ?? false) - Number(a.Overdue ?? false),
+    sum,
+  });
   return html`${heading('Scrub', html`Compares the replicas of each partition. <code>stator admin scrub --now</code> starts a scrub.`)}
-  ${shown(pages, (all) => {
-    const groups = all.flatMap((page) => page.Groups);
-    const rows = groups.toSorted(
-      (a, b) => openFindings(b) - openFindings(a) || Number(b.Overdue ?? false) - Number(a.Overdue ?? false),
-    );
-    const verified = groups.filter((group) => group.Verified);
-    const open = groups.reduce((sum, group) => sum + openFindings(group), 0);
-    const overdue = groups.filter((group) => group.Overdue).length;
-    const oldest = verified.reduce((age, group) => Math.max(age, group.AgeSeconds ?? 0), 0);
+  ${shown(groups, ({ first, rows, read, next, sums: { verified, open, overdue, oldest } = NO_SUMS }) => {
+    const soFar = next ? ' so far' : '';
     return [
-      !all[0].On && notice('The scrub is off.', 'warn'),
+      groups.extent,
+      !first.On && notice('The scrub is off.', 'warn'),
       html`<div class="figures">
-        ${figure('Verified', count(verified.length), `of ${counted(groups.length, 'partition')}${all.at(-1)?.LastGroup ? ' so far' : ''}`)}
-        ${figure('Oldest verification', duration(verified.length > 0 ? oldest : undefined))}
-        ${figure('Overdue', count(overdue), 'partitions', overdue > 0 ? 'warn' : 'plain')}
-        ${figure('Open findings', count(open), '', open > 0 ? 'bad' : 'plain')}
+        ${figure('Verified', count(verified), `of ${counted(read, 'partition')}${soFar}`)}
+        ${figure('Oldest verification', duration(verified > 0 ? oldest : undefined), soFar)}
+        ${figure('Overdue', count(overdue), `partitions${soFar}`, overdue > 0 ? 'warn' : 'plain')}
+        ${figure('Open findings', count(open), soFar, open > 0 ? 'bad' : 'plain')}
       </div>`,
       card(
         'Partitions',
@@ -76,7 +87,7 @@ export default function Scrub() {
           whenEmpty: 'None.',
         }),
       ),
-      card('Data files', listing({ columns: NODE_COLUMNS, rows: all[0].Nodes, whenEmpty: 'None.' })),
+      card('Data files', listing({ columns: NODE_COLUMNS, rows: first.Nodes, whenEmpty: 'None.' })),
     ];
   })}`;
 }

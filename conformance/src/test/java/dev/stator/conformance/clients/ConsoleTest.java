@@ -71,6 +71,7 @@ class ConsoleTest {
             runs("env", endpoint, browser, "node", "--test", "test/tables.test.js");
             runs("env", endpoint, browser, "node", "--test", "test/triggers.test.js");
             runs("env", endpoint, browser, "node", "--test", "test/slow-calls.test.js");
+            runs("env", endpoint, browser, "node", "--test", "test/listings.test.js");
             runs("env", endpoint, browser, "node", "--test", "test/policies.test.js");
             // These run the code that the console copies.
             String python = "PYTHON=" + Installed.pythonWithBoto3(directory);
