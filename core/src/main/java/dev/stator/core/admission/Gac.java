@@ -1,10 +1,7 @@
 package dev.stator.core.admission;
 
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.NodeList;
-import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ThrottlingMessage.Peak;
 import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
 import dev.stator.core.wire.TokenMessage.AskTokens;
@@ -17,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node of global admission control (ATC'22, section 4.2): it grants routers tokens from the
@@ -36,8 +34,8 @@ public final class Gac {
     /** The least recently claimed first. */
     private final SequencedMap<BucketId, GlobalBucket> buckets = new LinkedHashMap<>();
 
-    /** The leader among them raises on-demand capacities. */
-    private List<ClusterNode> adminNodes = List.of();
+    /** The auto-admin that was last heard to lead. It raises on-demand capacities. */
+    private @Nullable Address admin;
 
     private long sweptAtNanos;
 
@@ -46,9 +44,8 @@ public final class Gac {
         this.send = send;
     }
 
-    /** The cluster has these nodes from now on. */
-    public void become(List<ClusterNode> nodes) {
-        adminNodes = NodeList.with(NodeRole.STORAGE, nodes);
+    public void reportTo(Address leader) {
+        admin = leader;
     }
 
     /** Answers a router. */
@@ -91,10 +88,8 @@ public final class Gac {
                 peaks.add(new Peak(id.owner(), id.access(), consumed));
             }
         });
-        if (!peaks.isEmpty()) {
-            PeaksSeen seen = new PeaksSeen(peaks);
-            adminNodes.forEach(
-                    node -> send.accept(new Envelope(self, Address.admin(node.node()), seen)));
+        if (!peaks.isEmpty() && admin != null) {
+            send.accept(new Envelope(self, admin, new PeaksSeen(peaks)));
         }
     }
 

@@ -28,15 +28,18 @@ import dev.stator.core.wire.MetadataMessage.GroupsEnded;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ThrottlingMessage.PushThrottling;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * deposed without knowing it can do no harm.
  *
  * <pre>
- * IDLE      another node leads; this one only collects the reports of the groups' leaders
+ * IDLE      another node leads; this one only collects the reports that it is sent
  * LEADING   a {@link Tenure} reads all records, takes changes and resumes unfinished work
  * </pre>
  *
@@ -69,6 +72,10 @@ public final class AutoAdmin {
     private final Tenure.Lasting lasting;
     private final SpoolReporter spool;
     private final Consumer<Envelope> send;
+
+    /** The shards of this node that have reported. */
+    private final Set<Address> shards = new LinkedHashSet<>();
+
     private @Nullable Tenure tenure;
 
     /** When the tenure lost its leadership; empty while it leads. */
@@ -150,6 +157,7 @@ public final class AutoAdmin {
             case AdminCall(long callId, AdminRequest request) ->
                     call(request, new Caller(envelope.from(), callId));
             case PushRoutes(List<GroupRoute> reported) -> reported.forEach(this::note);
+            case ReplicasHeld held -> held(envelope, held.groups());
             case ContentsCounted(List<GroupContents> counted) ->
                     counted.forEach(report -> contents.put(report, clock.nowNanos()));
             case GroupsEnded(var groups) ->
@@ -217,11 +225,35 @@ public final class AutoAdmin {
         }
     }
 
+    private void held(Envelope envelope, List<GroupId> groups) {
+        if (envelope.from().node().equals(self.node())) {
+            shards.add(envelope.from());
+            tellSystemRoute(envelope.from());
+            // Leaders repeat their routes only to the system group's members.
+            groups.forEach(group ->
+                    routes.find(group).ifPresent(route -> routes.put(route, clock.nowNanos())));
+        }
+        if (tenure != null) {
+            tenure.receive(envelope);
+        }
+    }
+
+    /** Tells a shard of this node where to send its reports. */
+    private void tellSystemRoute(Address shard) {
+        routes.find(GroupId.SYSTEM)
+                .ifPresent(route ->
+                        send.accept(new Envelope(self, shard, new PushRoutes(List.of(route)))));
+    }
+
     private void note(GroupRoute route) {
-        routes.find(route.group())
-                .filter(before -> isNews(route, before))
-                .ifPresent(before -> changed(before, route));
-        routes.put(route, clock.nowNanos());
+        Optional<GroupRoute> before = routes.put(route, clock.nowNanos());
+        if (before.isPresent() && !isNews(route, before.get())) {
+            return;
+        }
+        before.ifPresent(known -> changed(known, route));
+        if (route.group().equals(GroupId.SYSTEM)) {
+            shards.forEach(this::tellSystemRoute);
+        }
         if (tenure != null) {
             tenure.led(route.group());
         }

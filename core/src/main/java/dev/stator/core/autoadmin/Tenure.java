@@ -16,6 +16,7 @@ import dev.stator.core.autoadmin.placement.Relocation;
 import dev.stator.core.autoadmin.records.GroupReplica;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.recovery.RecoveryAdmin;
+import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.autoadmin.splits.SplitCoordinator;
 import dev.stator.core.autoadmin.streams.StreamAdmin;
 import dev.stator.core.autoadmin.tables.HeldAnswers;
@@ -106,9 +107,16 @@ final class Tenure {
         throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
-        reconciler.reload();
+        context.tasks().submit(() -> context.load(this::loaded));
         nodes.settleLevel();
         prove();
+    }
+
+    private void loaded() {
+        context.feed().start();
+        tables.advance();
+        context.next(context.feed()::tick);
+        context.tasks().finished();
     }
 
     /** Passes changes of the records to the features that follow them. */
@@ -120,6 +128,11 @@ final class Tenure {
             tables.changed(record);
             jobs.changed(record);
             backups.changed(record);
+        }
+
+        @Override
+        public void placed(ReplicaIndex.Group group) {
+            relocation.placed(group);
         }
 
         @Override
@@ -231,8 +244,9 @@ final class Tenure {
             case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {
-                context.feed().taken(from, answer);
-                tables.advance();
+                if (context.feed().taken(from, answer)) {
+                    tables.advance();
+                }
             }
             case ReplicaHosted(long _, GroupId group) ->
                     tables.hosted(new GroupReplica(group, from));
@@ -261,8 +275,9 @@ final class Tenure {
         endedGroups.tell(shard);
     }
 
-    /** Called when the leader of a group has reported its route. */
+    /** Called when the leader of a group has reported a new route. */
     void led(GroupId group) {
+        context.replicas().reported(group);
         tables.led(group);
     }
 

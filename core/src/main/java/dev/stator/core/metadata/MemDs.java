@@ -121,7 +121,6 @@ public final class MemDs {
     /** The cluster has these nodes from now on. */
     public void become(List<ClusterNode> nodes) {
         repair.become(nodes);
-        gac.become(nodes);
     }
 
     /** Time passed. To be called every second, or more often. */
@@ -213,6 +212,7 @@ public final class MemDs {
         }
         if (begins) {
             leadership = sender;
+            gac.reportTo(from);
             coveredUpTo = TableSlice.START;
             ready = false;
             answeredAtNanos.clear();

@@ -66,7 +66,8 @@ final class ShardParts implements ReplicaHost, SplitHost {
         this.splitRequests = new SplitRequests(shard, splits);
         this.snapshots = Snapshots.create(shard, ownership, splits);
         this.replicas =
-                new HostedReplicas(shard, this, ownership, snapshots.receiver(), reports.routes());
+                new HostedReplicas(
+                        shard, this, ownership, snapshots.receiver(), reports.sender().routes());
         this.handOver = new HandOver(shard, replicas.all());
         this.healer = new RecordHealer(shard, replicas);
         SpoolPort spool = shard.spool();

@@ -1,6 +1,5 @@
 package dev.stator.core.node;
 
-import dev.stator.core.node.context.PeerWatch;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
 import dev.stator.core.node.port.ShardPort;
@@ -97,6 +96,8 @@ public final class StorageShard {
             case Message.DiskFull(boolean isFull) ->
                     shard.fullDisks().onTold(from.node(), isFull, now);
             case Message.PartitionCall call -> onCall(from, call);
+            case MetadataMessage.PushRoutes(var ofSystem) ->
+                    ofSystem.forEach(parts.reports.sender()::follow);
             case MetadataMessage.GroupsEnded(var groups) -> replicas.tombstones().onEnded(groups);
             case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 replicas.host(descriptor);
@@ -283,6 +284,7 @@ public final class StorageShard {
     /** Takes the cluster's new list of nodes. */
     public void onNodes(List<ClusterNode> nodes) {
         shard.peers().become(nodes);
+        parts.reports.sender().become(nodes);
     }
 
     /** Gives the spool the marks of the shard's leaders; see {@link Marks#markAll}. */
@@ -339,17 +341,13 @@ public final class StorageShard {
                         || !parts.healer.isIdle()
                         || (parts.scrubber != null && !parts.scrubber.isIdle())
                         || (parts.bases != null && !parts.bases.isIdle())
-                        || parts.reports.routes().hasNews();
+                        || parts.reports.sender().hasNews();
         return busy ? ShardContext.TICK_NANOS : Math.max(idle, ShardContext.TICK_NANOS);
     }
 
     private void watchPeers() {
-        PeerWatch.News news = shard.peers().look(shard.nowNanos());
-        if (news != PeerWatch.News.NONE) {
+        if (shard.peers().look(shard.nowNanos(), parts.reports.sender()::catchUp)) {
             shard.awake().addAll(replicas.all());
-        }
-        if (news == PeerWatch.News.ANOTHER_RUN) {
-            parts.reports.routes().tellAll();
         }
     }
 

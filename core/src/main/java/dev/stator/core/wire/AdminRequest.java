@@ -114,6 +114,10 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 15, since = FeatureLevel.NODES_JOIN)
     record ListGroups(long after, int limit) implements AboutNodes, ReadOnly {}
 
+    /** The same for the system group and the groups of which one node is a member. */
+    @Tag(value = 170, since = FeatureLevel.GROUPS_OF_NODE)
+    record ListGroupsOf(String nodeName, long after, int limit) implements AboutNodes, ReadOnly {}
+
     /**
      * Asks for partitions: table by table, its own in the order of their keys and then those of its
      * indexes.

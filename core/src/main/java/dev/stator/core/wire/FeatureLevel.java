@@ -187,6 +187,9 @@ public final class FeatureLevel {
     /** Tables have vector indexes, and partitions search them. */
     public static final int VECTOR_INDEXES = 10;
 
+    /** Auto-admin lists the groups of one node. */
+    public static final int GROUPS_OF_NODE = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

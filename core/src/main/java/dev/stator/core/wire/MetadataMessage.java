@@ -30,14 +30,23 @@ public sealed interface MetadataMessage extends Message {
         public GroupRoute {
             members = List.copyOf(members);
         }
+
+        public boolean hasMember(NodeId node) {
+            for (Member member : members) {
+                if (member.node().equals(node)) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /**
-     * A storage node tells every MemDS and every auto-admin what it leads: what changed, and a
-     * slice of the rest in turn.
+     * A storage node tells MemDS and auto-admin what it leads: what changed, and a slice of the
+     * rest in turn. An auto-admin tells the shards of its own node the route of the system group.
      */
     @Tag(value = 1, since = FeatureLevel.FIRST)
-    @To({Address.Role.MEMDS, Address.Role.ADMIN})
+    @To({Address.Role.MEMDS, Address.Role.ADMIN, Address.Role.STORAGE})
     record PushRoutes(List<GroupRoute> routes) implements MetadataMessage {
         public PushRoutes {
             routes = List.copyOf(routes);
@@ -51,7 +60,7 @@ public sealed interface MetadataMessage extends Message {
      */
     record MadeSplit(GroupId parent, OwnedPartition child) {}
 
-    /** A storage node tells every MemDS the splits of the groups of a {@link PushRoutes}. */
+    /** A storage node tells MemDS the splits of the groups of a {@link PushRoutes}. */
     @Tag(value = 26, since = FeatureLevel.SPLITS_ANNOUNCED)
     @To(Address.Role.MEMDS)
     record PushSplits(List<MadeSplit> splits) implements MetadataMessage {
@@ -72,11 +81,15 @@ public sealed interface MetadataMessage extends Message {
             Contents items,
             SequencedMap<String, Contents> localIndexes) {
         public GroupContents {
-            localIndexes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(localIndexes));
+            localIndexes =
+                    localIndexes.isEmpty()
+                            ? Collections.emptySortedMap()
+                            : Collections.unmodifiableSequencedMap(
+                                    new LinkedHashMap<>(localIndexes));
         }
     }
 
-    /** A storage node tells every auto-admin what it has counted, a slice in turn. */
+    /** A storage node tells auto-admin what it has counted, a slice in turn. */
     @Tag(value = 9, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record ContentsCounted(List<GroupContents> groups) implements MetadataMessage {
@@ -94,11 +107,14 @@ public sealed interface MetadataMessage extends Message {
             GroupId group, long ballotRound, SequencedMap<NodeId, Long> missingEntries) {
         public GroupProgress {
             missingEntries =
-                    Collections.unmodifiableSequencedMap(new LinkedHashMap<>(missingEntries));
+                    missingEntries.isEmpty()
+                            ? Collections.emptySortedMap()
+                            : Collections.unmodifiableSequencedMap(
+                                    new LinkedHashMap<>(missingEntries));
         }
     }
 
-    /** A storage node tells every auto-admin how members keep up, a slice in turn. */
+    /** A storage node tells auto-admin how members keep up, a slice in turn. */
     @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
     @To(Address.Role.ADMIN)
     record ProgressTold(List<GroupProgress> groups) implements MetadataMessage {
@@ -107,7 +123,7 @@ public sealed interface MetadataMessage extends Message {
         }
     }
 
-    /** A storage node tells every auto-admin of replicas that it has, a slice in turn. */
+    /** A storage node tells auto-admin of replicas that it has, a slice in turn. */
     @Tag(value = 2, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record ReplicasHeld(List<GroupId> groups) implements MetadataMessage {

@@ -54,7 +54,7 @@ public sealed interface SplitMessage extends Message {
         }
     }
 
-    /** A storage node tells every auto-admin of its hottest and largest partitions. */
+    /** A storage node tells auto-admin of its hottest and largest partitions. */
     @Tag(value = 1, since = FeatureLevel.SPLITS)
     @To(Address.Role.ADMIN)
     record FindingsTold(List<Finding> findings) implements SplitMessage {

@@ -92,7 +92,7 @@ final class TokenWorld {
 
     void restartGac(NodeId node) {
         Gac gac = new Gac(Address.memDs(node), this::send);
-        gac.become(SampleTables.NODES);
+        gac.reportTo(Address.admin(SampleTables.NODE_A));
         gacs.put(node, gac);
     }
 

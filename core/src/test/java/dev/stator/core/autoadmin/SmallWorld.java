@@ -419,7 +419,7 @@ public final class SmallWorld {
                 reply(envelope, new ReplicaDropped(callId, group));
             }
             case ChangeMembers change -> changeMembers(host, change);
-            case TellRemoved _ -> {}
+            case TellRemoved _, PushRoutes _ -> {}
             case GroupsEnded(GroupRanges groups) -> {
                 ended = ended.with(groups.ranges());
                 checker.checkNoneHasEnded();

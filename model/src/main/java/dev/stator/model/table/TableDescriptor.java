@@ -145,4 +145,13 @@ public record TableDescriptor(
         }
         return all;
     }
+
+    /** Returns the number of {@link #allPartitions}. */
+    public int partitionCount() {
+        int count = partitions.size();
+        for (SecondaryIndex.Global index : schema.globalIndexes()) {
+            count += index.placement().partitions().size();
+        }
+        return count;
+    }
 }

@@ -4,6 +4,7 @@ import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the replicas that the nodes of this process should have. A node that was down or has lost
  * its disk cannot know them, and a group without a leader does not invite it. So this class asks
- * the control plane for all groups until each replica has arrived. One thread updates it; any
+ * the control plane for the groups until each replica has arrived. One thread updates it; any
  * thread reads it.
  */
 final class ExpectedReplicas {
@@ -61,15 +62,23 @@ final class ExpectedReplicas {
      * Lists the groups again. Nothing changes if the control plane does not answer.
      *
      * @param hosted the groups of each node of this process, by its name
+     * @param level the feature level that is in force
      */
     void update(
-            Map<String, Set<GroupId>> hosted, Function<AdminRequest, AdminResponse> controlPlane) {
+            Map<String, Set<GroupId>> hosted,
+            int level,
+            Function<AdminRequest, AdminResponse> controlPlane) {
         Map<String, Set<GroupId>> lacking = new HashMap<>();
         long after = 0;
         boolean more = true;
         while (more) {
-            if (!(controlPlane.apply(new AdminRequest.ListGroups(after, PAGE_GROUPS))
-                    instanceof AdminResponse.Groups page)) {
+            // Several nodes in one process are the whole cluster.
+            AdminRequest request =
+                    hosted.size() == 1 && level >= FeatureLevel.GROUPS_OF_NODE
+                            ? new AdminRequest.ListGroupsOf(
+                                    hosted.keySet().iterator().next(), after, PAGE_GROUPS)
+                            : new AdminRequest.ListGroups(after, PAGE_GROUPS);
+            if (!(controlPlane.apply(request) instanceof AdminResponse.Groups page)) {
                 return;
             }
             for (GroupReport report : page.groups()) {

@@ -241,7 +241,10 @@ public final class HealthWatch implements AutoCloseable {
         Map<String, Set<GroupId>> hosted = new HashMap<>();
         statuses().forEach(node -> hosted.put(hearing.name(node.member().id()), node.groups()));
         if (hosted.size() == nodes.stream().filter(NodeRuntime::isRunning).count()) {
-            expected.update(hosted, this::ask);
+            expected.update(
+                    hosted,
+                    nodes.stream().mapToInt(NodeRuntime::featureLevel).min().orElse(0),
+                    this::ask);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -49,6 +50,7 @@ class ExpectedReplicasTest {
     void nothingIsKnownBeforeTheControlPlaneAnswers() {
         expected.update(
                 Map.of("b", Set.of()),
+                FeatureLevel.HIGHEST,
                 _ -> new AdminResponse.Failed(new ApiError.ServiceUnavailable("no leader")));
         assertThat(expected.missing("b", Set.of())).isEmpty();
         assertThat(expected.isSettled()).isFalse();
@@ -56,13 +58,27 @@ class ExpectedReplicasTest {
 
     @Test
     void replicasAreMissingUntilTheyArrive() {
-        expected.update(Map.of("b", upTo(100)), ExpectedReplicasTest::list);
+        expected.update(Map.of("b", upTo(100)), FeatureLevel.HEALTH, ExpectedReplicasTest::list);
         assertThat(expected.missing("b", upTo(100))).hasValue(1_200);
         assertThat(expected.missing("b", upTo(GROUPS - 1))).hasValue(1);
         assertThat(expected.isSettled()).isFalse();
 
-        expected.update(Map.of("b", upTo(GROUPS)), ExpectedReplicasTest::list);
+        expected.update(Map.of("b", upTo(GROUPS)), FeatureLevel.HEALTH, ExpectedReplicasTest::list);
         assertThat(expected.isSettled()).isTrue();
         assertThat(expected.missing("b", upTo(100))).as("after tables were deleted").hasValue(0);
+    }
+
+    @Test
+    void aNodeAsksOnlyForItsOwnGroups() {
+        expected.update(
+                Map.of("b", upTo(100)),
+                FeatureLevel.GROUPS_OF_NODE,
+                request -> {
+                    var own = (AdminRequest.ListGroupsOf) request;
+                    assertThat(own.nodeName()).isEqualTo("b");
+                    return list(new AdminRequest.ListGroups(own.after(), own.limit()));
+                });
+
+        assertThat(expected.missing("b", upTo(100))).hasValue(1_200);
     }
 }

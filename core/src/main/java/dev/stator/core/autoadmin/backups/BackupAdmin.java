@@ -174,7 +174,7 @@ public final class BackupAdmin {
             ControlCall.ListLosses call, long deadlineNanos, Consumer<AdminResponse> reply) {
         if (archive.knowsAllLosses()
                 || call.limit() == 0
-                || context.nanosSinceReload() >= FIRST_LOOK_NANOS
+                || context.nanosSinceLoad() >= FIRST_LOOK_NANOS
                 || archive.outage().isPresent()
                 || context.nowNanos() - deadlineNanos >= 0) {
             context.answerAsLeader(

@@ -12,47 +12,50 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reloads the records from time to time, and drops orphans: replicas whose group belongs to no
+ * Refreshes the records from time to time, and drops orphans: replicas whose group belongs to no
  * table.
  *
- * <p>An orphan is dropped only if a reload that began after its report still finds no table for it.
- * A reload succeeds only on the leader, so a deposed auto-admin cannot drop a new table's replica.
+ * <p>An orphan is dropped only if a refresh that began after its report still finds no table for
+ * it. A refresh succeeds only on the leader, so a deposed auto-admin cannot drop a new table's
+ * replica.
  */
 public final class Reconciler {
     /**
-     * The period of reloads. They find a table whose creation took effect after it was given up.
+     * The period of refreshes. They find a table whose creation took effect after it was given up.
      */
-    private static final long RELOAD_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Many tables lengthen the period, because reading one takes a quarter of a millisecond. */
-    private static final long RELOAD_NANOS_PER_TABLE = TimeUnit.MILLISECONDS.toNanos(300);
+    /** The period of refreshes while orphans are reported. */
+    private static final long REFRESH_FOR_ORPHANS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The period of reloads while orphans are reported. */
-    private static final long RELOAD_FOR_ORPHANS_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /** How many orphans are remembered for the next reload. Nodes report the others again. */
+    /** How many orphans are remembered for the next refresh. Nodes report the others again. */
     private static final int ORPHANS_MAX = 10_000;
 
     private final AdminContext context;
     private final SortedSet<GroupReplica> orphans = new TreeSet<>();
-    private boolean reloading;
+    private boolean refreshing;
+    private long refreshedAtNanos;
 
     public Reconciler(AdminContext context) {
         this.context = context;
+        this.refreshedAtNanos = context.nowNanos();
     }
 
-    /** Queues a reload, after which the orphans reported so far are dropped. */
-    public void reload() {
-        reloading = true;
+    /** Queues a refresh, after which the orphans reported so far are dropped. */
+    private void refresh() {
+        refreshing = true;
         List<GroupReplica> suspects = List.copyOf(orphans);
         orphans.clear();
         context.tasks()
                 .submit(() ->
-                        context.reload(() -> {
-                            suspects.stream().filter(this::isOrphan).forEach(this::drop);
-                            reloading = false;
-                            context.tasks().finished();
-                        }));
+                        context.records()
+                                .refresh(found -> {
+                                    found.forEach(context::changed);
+                                    suspects.stream().filter(this::isOrphan).forEach(this::drop);
+                                    refreshing = false;
+                                    refreshedAtNanos = context.nowNanos();
+                                    context.tasks().finished();
+                                }));
     }
 
     /** Takes a node's report that it has this replica. */
@@ -64,12 +67,9 @@ public final class Reconciler {
 
     /** Called with every tick, once the records are loaded. */
     public void advance() {
-        long periodNanos =
-                orphans.isEmpty()
-                        ? Math.max(RELOAD_NANOS, context.tables().size() * RELOAD_NANOS_PER_TABLE)
-                        : RELOAD_FOR_ORPHANS_NANOS;
-        if (!reloading && context.nanosSinceReload() >= periodNanos) {
-            reload();
+        long periodNanos = orphans.isEmpty() ? REFRESH_NANOS : REFRESH_FOR_ORPHANS_NANOS;
+        if (!refreshing && context.nowNanos() - refreshedAtNanos >= periodNanos) {
+            refresh();
         }
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.admission.Throttling;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.memds.MemDsFeed;
 import dev.stator.core.autoadmin.records.ClusterRecords;
+import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.SystemPartition;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords;
@@ -11,6 +12,7 @@ import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.autoadmin.reports.Descriptions;
 import dev.stator.core.autoadmin.reports.FailureDetector;
 import dev.stator.core.autoadmin.reports.KnownReports;
+import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.format.Dating;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminResponse;
@@ -63,6 +65,9 @@ public final class AdminContext {
         /** Called when a table's record was read or written. */
         void changed(TableRecord record);
 
+        /** Called when a group is new, or has another leader or other members. */
+        void placed(ReplicaIndex.Group group);
+
         /** Called when a table's record is gone. */
         void removed(TableId table);
 
@@ -77,6 +82,7 @@ public final class AdminContext {
     private final ClusterRecords records;
     private final FailureDetector failures;
     private final MemDsFeed feed;
+    private final ReplicaIndex replicas;
     private final UsagePoll usage = new UsagePoll(this);
     private final Journal journal = new Journal(this);
     private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
@@ -105,6 +111,7 @@ public final class AdminContext {
                 new ClusterRecords(
                         term + "." + self.node(), partition, agenda, surroundings.founders());
         failures = new FailureDetector(agenda);
+        replicas = new ReplicaIndex(surroundings.routes(), listener::placed);
         MemDsFeed.Voice voice =
                 new MemDsFeed.Voice(
                         self,
@@ -180,6 +187,10 @@ public final class AdminContext {
 
     public MemDsFeed feed() {
         return feed;
+    }
+
+    public ReplicaIndex replicas() {
+        return replicas;
     }
 
     public FailureDetector failures() {
@@ -277,11 +288,13 @@ public final class AdminContext {
 
     /** Tells the features that the current task has written this record. */
     public void changed(TableRecord record) {
+        replicas.put(record.table());
         listener.changed(record);
     }
 
     /** Tells the features that the current task has removed the table's record. */
     public void removed(TableId table) {
+        replicas.remove(table);
         listener.removed(table);
     }
 
@@ -296,23 +309,39 @@ public final class AdminContext {
         }
     }
 
-    /** Reads all records again for the current task, and tells the features of them. */
-    public void reload(Runnable then) {
+    /** Reads all records for the current task, and tells the features of them. */
+    public void load(Runnable then) {
         List<TableId> before = tables().all().stream().map(TableRecord::id).toList();
-        records.load(() -> {
-            loadedAtNanos = nowNanos();
-            nodesChanged();
-            for (TableId table : before) {
-                if (tables().find(table).isEmpty()) {
-                    removed(table);
-                }
-            }
-            List.copyOf(tables().all()).forEach(this::changed);
-            then.run();
-        });
+        records.load(
+                () -> {
+                    nodesChanged();
+                    before.stream()
+                            .filter(table -> tables().find(table).isEmpty())
+                            .forEach(this::removed);
+                },
+                this::changed,
+                () -> {
+                    loadedAtNanos = nowNanos();
+                    then.run();
+                });
     }
 
-    public long nanosSinceReload() {
+    public long nanosSinceLoad() {
         return nowNanos() - loadedAtNanos;
+    }
+
+    /**
+     * Makes the records current again after a write of the current task has failed. It reads all of
+     * them only after a conflict that no late creation of a table explains.
+     */
+    public void reload(Commit failed, Runnable then) {
+        records.refresh(found -> {
+            found.forEach(this::changed);
+            if (failed == Commit.CONFLICT && found.isEmpty()) {
+                load(then);
+            } else {
+                then.run();
+            }
+        });
     }
 }

@@ -42,7 +42,7 @@ final class ChangeTask implements TaskQueue.Task {
             context.changed(record);
             end();
         } else {
-            context.reload(this::start);
+            context.reload(commit, this::start);
         }
     }
 

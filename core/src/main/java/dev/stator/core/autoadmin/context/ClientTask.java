@@ -125,7 +125,7 @@ public abstract class ClientTask implements TaskQueue.Task {
         switch (commit) {
             case CONFLICT -> {
                 writing = false;
-                context.reload(this::start);
+                context.reload(commit, this::start);
             }
             case REFUSED -> end(new AdminResponse.NotLeader(Optional.empty()));
             case UNKNOWN -> end(new AdminResponse.Failed(AdminErrors.OUTCOME_UNKNOWN));

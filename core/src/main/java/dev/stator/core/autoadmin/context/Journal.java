@@ -112,7 +112,7 @@ public final class Journal {
                             after,
                             commit -> {
                                 if (commit == Commit.CONFLICT) {
-                                    context.reload(this::start);
+                                    context.reload(commit, this::start);
                                     return;
                                 }
                                 unwritten.subList(0, written.size()).clear();

@@ -298,7 +298,7 @@ public final class JobAdmin {
                             after,
                             commit -> {
                                 if (commit != Commit.DONE) {
-                                    context.reload(this::start);
+                                    context.reload(commit, this::start);
                                     return;
                                 }
                                 changes.stream()

@@ -18,6 +18,7 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -58,6 +59,13 @@ public final class MemDsFeed {
     private final NavigableMap<TableId, PublishedTable> published = new TreeMap<>();
     private final NavigableMap<NodeId, Listener> listeners = new TreeMap<>();
     private long changes;
+    private boolean isStarted;
+
+    /**
+     * The tables that were published before the start. Slices alone carry them, until they change
+     * or a work waits for them. The set is never iterated.
+     */
+    private final Set<TableId> inherited = new HashSet<>();
 
     /**
      * The auto-admin that sends the pushes, and its means of sending.
@@ -119,6 +127,15 @@ public final class MemDsFeed {
         failures.watch(present);
     }
 
+    /**
+     * Called when all tables are published. A slice claims to name them all, so none is sent
+     * before.
+     */
+    public void start() {
+        isStarted = true;
+        failures.start();
+    }
+
     /** Publishes that the table takes requests, in the state of this record. */
     public void publish(TableRecord record) {
         // The version is not enough: a record announced in advance may differ from the stored one.
@@ -128,13 +145,18 @@ public final class MemDsFeed {
             published
                     .computeIfAbsent(record.id(), _ -> new PublishedTable(record, routes, level))
                     .become(record, () -> ++changes);
-            changed(record.id(), before);
+            if (isStarted) {
+                changed(record.id(), inherited.remove(record.id()) ? 0 : before);
+            } else {
+                inherited.add(record.id());
+            }
         }
     }
 
     /** Publishes that the table takes no requests. */
     public void withdraw(TableId table) {
         published.remove(table);
+        inherited.remove(table);
         changed(table, changes);
     }
 
@@ -156,6 +178,9 @@ public final class MemDsFeed {
      * that is away has stopped denying that tables exist.
      */
     public boolean isTold(TableId table) {
+        if (inherited.remove(table)) {
+            changed(table, 0);
+        }
         for (Listener listener : listeners.values()) {
             if (listener.unconfirmed.containsKey(table) && !failures.isAway(listener.node)) {
                 return false;
@@ -175,11 +200,15 @@ public final class MemDsFeed {
         listeners.values().forEach(listener -> listener.proven = listener.proving);
     }
 
-    public void taken(NodeId node, TablesTaken answer) {
+    /** Takes a node's answer, and returns whether it confirms a change. */
+    public boolean taken(NodeId node, TablesTaken answer) {
         Listener listener = listeners.get(node);
-        if (listener != null && answer.term() == term) {
-            listener.taken(answer);
+        if (listener == null || answer.term() != term) {
+            return false;
         }
+        int before = listener.unconfirmed.size();
+        listener.taken(answer);
+        return listener.unconfirmed.size() < before;
     }
 
     public void tick() {
@@ -243,7 +272,7 @@ public final class MemDsFeed {
         }
 
         void pushIfIdle() {
-            if (idle()) {
+            if (isStarted && idle()) {
                 push();
             }
         }

@@ -1,10 +1,10 @@
 package dev.stator.core.autoadmin.nodes;
 
 import dev.stator.core.autoadmin.context.AdminContext;
-import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.metadata.Members;
+import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.ListGroups;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
@@ -12,16 +12,17 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Lists the groups that the cluster is to have, with their leaders and members as they were last
@@ -37,50 +38,56 @@ final class GroupReader {
     }
 
     AdminResponse list(ListGroups request) {
-        TreeMap<GroupId, GroupReport> groups = new TreeMap<>();
-        GroupId after = new GroupId(request.after());
-        int limit = Math.clamp(request.limit(), 1, LIMIT_MAX);
-        if (GroupId.SYSTEM.compareTo(after) > 0) {
-            groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
-        }
-        for (TableRecord record : context.tables().all()) {
-            String table =
-                    CanaryAccount.owns(record.table())
-                            ? CanaryAccount.TABLE_IN_LISTS
-                            : record.table().name();
-            for (PartitionDescriptor partition : staying(record)) {
-                GroupId group = new GroupId(partition.groupId());
-                boolean isFull = groups.size() > limit;
-                if (group.compareTo(after) > 0
-                        && (!isFull || group.compareTo(groups.lastKey()) < 0)) {
-                    groups.put(group, report(group, table, Members.of(partition)));
-                }
-                if (groups.size() > limit + 1) {
-                    groups.pollLastEntry();
-                }
-            }
-        }
-        boolean more = groups.size() > limit;
-        List<GroupReport> page = new ArrayList<>(groups.values());
-        return new AdminResponse.Groups(more ? page.subList(0, limit) : page, more);
+        return list(new GroupId(request.after()), request.limit(), context.replicas().all());
     }
 
-    /** Returns the partitions of a table and its indexes, without those that are being deleted. */
-    private static List<PartitionDescriptor> staying(TableRecord record) {
-        if (record.status() == TableStatus.DELETING) {
-            return List.of();
+    AdminResponse list(AdminRequest.ListGroupsOf request) {
+        return list(
+                new GroupId(request.after()),
+                request.limit(),
+                context.records()
+                        .nodes()
+                        .named(request.nodeName())
+                        .map(node -> context.replicas().on(node.node()))
+                        .orElse(Collections.emptyNavigableSet()));
+    }
+
+    /** Lists the system group, and those of the given groups that are not being deleted. */
+    private AdminResponse list(GroupId after, int wanted, NavigableSet<GroupId> among) {
+        List<GroupReport> page = new ArrayList<>();
+
+        int limit = Math.clamp(wanted, 1, LIMIT_MAX);
+        if (GroupId.SYSTEM.compareTo(after) > 0) {
+            page.add(report(GroupId.SYSTEM, "", List.of()));
         }
-        List<PartitionDescriptor> staying = new ArrayList<>(record.table().partitions());
-        for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
-            if (index.state().status() != IndexStatus.DELETING) {
-                staying.addAll(index.placement().partitions());
+        for (GroupId id : among.tailSet(after, false)) {
+            ReplicaIndex.Group group = context.replicas().find(id).orElseThrow();
+            TableDescriptor table = context.tables().find(group.table()).orElseThrow().table();
+            if (isDeleting(table, group.partition())) {
+                continue;
             }
+            if (page.size() == limit) {
+                return new AdminResponse.Groups(page, true);
+            }
+            page.add(
+                    report(
+                            id,
+                            CanaryAccount.owns(table) ? CanaryAccount.TABLE_IN_LISTS : table.name(),
+                            group.members()));
         }
-        return staying;
+        return new AdminResponse.Groups(page, false);
+    }
+
+    private static boolean isDeleting(TableDescriptor table, PartitionDescriptor partition) {
+        return table.status() == TableStatus.DELETING
+                || table.schema().globalIndexes().stream()
+                        .anyMatch(index ->
+                                index.state().status() == IndexStatus.DELETING
+                                        && index.placement().partitions().contains(partition));
     }
 
     /**
-     * @param members the members in the table's record, used if no leader has reported
+     * @param members used if no leader has reported
      */
     private GroupReport report(GroupId group, String table, List<Member> members) {
         Optional<GroupRoute> route = context.routes().find(group);

@@ -46,7 +46,7 @@ final class LevelTask implements TaskQueue.Task {
 
     private void written(Commit commit) {
         if (commit == Commit.CONFLICT) {
-            context.reload(this::start);
+            context.reload(commit, this::start);
         } else {
             end();
         }

@@ -49,6 +49,8 @@ public final class NodeAdmin {
                     context.answerAsLeader(() -> new Occupancy(context).describe(), reply);
             case AdminRequest.ListGroups list ->
                     context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
+            case AdminRequest.ListGroupsOf list ->
+                    context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
             case AdminRequest.ListPartitions(long after) ->
                     context.answerAsLeader(() -> splits.listPartitions(after), reply);
             case AdminRequest.NoteEvent(String text) ->

@@ -10,10 +10,12 @@ import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +33,10 @@ final class Balancing {
     /** After a move for space, the source receives no replica for balance for this long. */
     static final long REST_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** How many pairs of nodes one plan examines. Each pair costs a pass over all groups. */
+    /**
+     * How many pairs of nodes one plan examines. Each pair costs a pass over the groups of its
+     * source.
+     */
     private static final int PAIRS_MAX = 8;
 
     private final Map<NodeId, Long> shedAtNanos = new HashMap<>();
@@ -64,8 +69,16 @@ final class Balancing {
         }
     }
 
-    /** The state of the cluster on which one plan is based. */
-    record View(Succession.Nodes nodes, Headroom headroom, Load load, List<Group> groups) {}
+    /**
+     * The state of the cluster on which one plan is based.
+     *
+     * @param groupsOn returns the groups of a node, in the order in which they should move
+     */
+    record View(
+            Succession.Nodes nodes,
+            Headroom headroom,
+            Load load,
+            Function<NodeId, Stream<Group>> groupsOn) {}
 
     /** Returns the next moves, which may run together. It counts them into the view's load. */
     List<Move> plan(View view, long nowNanos) {
@@ -113,7 +126,8 @@ final class Balancing {
     }
 
     private static Optional<Move> largest(View view, Pair pair) {
-        return view.groups().stream()
+        return view.groupsOn()
+                .apply(pair.from())
                 .filter(group ->
                         group.mayMove(pair.from(), pair.to())
                                 && view.headroom().hasRoom(pair.to(), group.sizeBytes()))
@@ -142,10 +156,12 @@ final class Balancing {
     private static List<Move> evened(View view, Pair pair) {
         List<Move> moves = new ArrayList<>();
         long bytes = 0;
-        for (Group group : view.groups()) {
-            if (moves.size() < Relocation.MOVES_MAX
-                    && pair.isUneven(view.load())
-                    && group.mayMove(pair.from(), pair.to())
+        Iterator<Group> groups = view.groupsOn().apply(pair.from()).iterator();
+        while (moves.size() < Relocation.MOVES_MAX
+                && pair.isUneven(view.load())
+                && groups.hasNext()) {
+            Group group = groups.next();
+            if (group.mayMove(pair.from(), pair.to())
                     && view.headroom()
                             .mayRelieve(pair.to(), pair.from(), bytes + group.sizeBytes())) {
                 moves.add(new Move(group, pair.from(), pair.to(), false));

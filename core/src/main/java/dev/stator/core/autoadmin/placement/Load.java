@@ -12,7 +12,11 @@ final class Load {
     private final Map<NodeId, Integer> replicas = new HashMap<>();
 
     void add(NodeId node) {
-        replicas.merge(node, 1, Integer::sum);
+        add(node, 1);
+    }
+
+    void add(NodeId node, int count) {
+        replicas.merge(node, count, Integer::sum);
     }
 
     int of(NodeId node) {
@@ -20,7 +24,7 @@ final class Load {
     }
 
     void move(NodeId from, NodeId to) {
-        replicas.merge(from, -1, Integer::sum);
+        add(from, -1);
         add(to);
     }
 

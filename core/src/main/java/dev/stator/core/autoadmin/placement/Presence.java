@@ -59,10 +59,6 @@ final class Presence implements Succession.Nodes {
         return awaySinceNanos.containsKey(node);
     }
 
-    boolean isAnyAway() {
-        return !awaySinceNanos.isEmpty();
-    }
-
     private boolean isAwayFor(NodeId node, long nanos) {
         Long since = awaySinceNanos.get(node);
         return since != null && context.nowNanos() - since >= nanos;

@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.placement;
 
 import dev.stator.core.autoadmin.context.AdminContext;
-import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.reports.Headroom;
+import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.autoadmin.splits.Findings;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
@@ -13,28 +13,27 @@ import dev.stator.core.wire.MembershipMessage.TellRemoved;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
-import dev.stator.model.table.MemberDescriptor;
-import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Changes the members of groups when nodes are drained or away ({@link Succession}), fuller than
@@ -45,25 +44,26 @@ public final class Relocation {
     /** How many moves may copy items at a time; {@link #copiesMax} is higher in a large cluster. */
     static final int MOVES_MAX = 4;
 
-    /** How many moves may be in progress in all, including those that copy no items. */
+    /**
+     * How many moves may be in progress in all, including those that copy no items. A large cluster
+     * allows {@link #MOVES_MAX} for each node.
+     */
     static final int STAND_INS_MAX = 256;
 
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /**
-     * How often all groups are examined. They are also examined at once when a node becomes absent.
-     */
+    /** How often groups are examined. They are also examined at once when a node becomes absent. */
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * While there is nothing to do, each group lengthens the pause between examinations by this.
-     */
-    private static final long CALM_NANOS_PER_GROUP = TimeUnit.MICROSECONDS.toNanos(500);
+    /** How many due groups one tick examines. The next tick goes on with the others. */
+    private static final int DUE_MAX = 512;
 
     private final AdminContext context;
     private final Findings findings;
     private final SortedMap<GroupId, List<Member>> moves = new TreeMap<>();
     private final Presence presence;
+    private final RelocationQueue queue;
+    private final RecordedMembers recorded;
     private final Balancing balancing = new Balancing();
 
     /** The moves that only balance, and may be given up. The map is never iterated. */
@@ -87,18 +87,12 @@ public final class Relocation {
     private long lookAtNanos;
     private long askAtNanos;
     private long coolAtNanos;
-    private boolean noting;
 
-    /** The tables whose records named other members than their leaders at the last examination. */
-    private final SequencedSet<TableId> outdated = new LinkedHashSet<>();
+    /** The groups whose next step waits until fewer moves copy items. */
+    private final NavigableSet<GroupId> uncopied = new TreeSet<>();
 
-    /**
-     * The groups are not examined before this time unless nodes change, as the last examination
-     * found nothing to do.
-     */
-    private long calmUntilNanos;
-
-    private long calmNodesVersion;
+    /** Whether the last examination has left due groups. */
+    private boolean isBehind;
 
     public Relocation(AdminContext context, Findings findings) {
         this.context = context;
@@ -106,17 +100,14 @@ public final class Relocation {
         this.presence = new Presence(context);
         this.lookAtNanos = context.nowNanos();
         this.askAtNanos = context.nowNanos();
-        this.calmUntilNanos = context.nowNanos();
+        this.queue = new RelocationQueue(context.replicas());
+        this.recorded = new RecordedMembers(context);
         this.coolAtNanos = context.nowNanos() + Cooling.EVERY_NANOS;
     }
 
     /** Called with every tick, once the records are loaded. */
     public void advance() {
-        NodeList nodes = context.records().nodes();
-        boolean hasLevel = context.records().level() >= FeatureLevel.MEMBERS_CHANGE;
-        boolean mayMove = // Earlier moves may have left no spare node.
-                hasLevel && (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0);
-        if (hasLevel && presence.watch()) {
+        if (context.records().level() >= FeatureLevel.MEMBERS_CHANGE && presence.watch()) {
             lookAtNanos = context.nowNanos();
         }
         if (context.records().isInDoubt()) {
@@ -124,32 +115,21 @@ public final class Relocation {
         }
         if (lookAtNanos - context.nowNanos() <= 0) {
             lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
-            boolean isCalm =
-                    isQuiet()
-                            && !presence.isAnyAway()
-                            && nodes.version() == calmNodesVersion
-                            && calmUntilNanos - context.nowNanos() > 0;
-            moves.entrySet()
-                    .removeIf(move ->
-                            isDone(move.getKey(), move.getValue())
-                                    || (!mayMove && lacksMember(move.getValue())));
+            endMoves();
             unreplaced.removeIf(node -> !presence.isAbsent(node));
             stranded.removeIf(node -> !presence.isGivenUp(node));
-            if (!mayMove) {
-                nodes.nodes().forEach(node -> noteUnreplaced(node.node()));
-            } else if (!isCalm) {
+            if (mayMove()) {
                 look();
-                calmNodesVersion = nodes.version();
-                calmUntilNanos =
-                        context.nowNanos()
-                                + (isQuiet()
-                                        ? context.tables().groupCount() * CALM_NANOS_PER_GROUP
-                                        : 0);
+            } else {
+                presence.all().forEach(node -> noteUnreplaced(node.node()));
             }
             if (moves.isEmpty() && coolAtNanos - context.nowNanos() <= 0) {
                 coolAtNanos = context.nowNanos() + Cooling.EVERY_NANOS;
                 cool();
             }
+        } else if (isBehind) {
+            endMoves();
+            new Examination().takeDue();
         }
         if (askAtNanos - context.nowNanos() <= 0) {
             askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
@@ -157,8 +137,38 @@ public final class Relocation {
         }
     }
 
+    /** Earlier moves may have left no spare node. */
+    private boolean mayMove() {
+        NodeList nodes = context.records().nodes();
+        return context.records().level() >= FeatureLevel.MEMBERS_CHANGE
+                && (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0);
+    }
+
+    private void endMoves() {
+        for (GroupId group : List.copyOf(moves.keySet())) {
+            List<Member> wanted = Objects.requireNonNull(moves.get(group));
+            if (isDone(group, wanted) || (!mayMove() && lacksMember(wanted))) {
+                moves.remove(group);
+                optional.remove(group);
+                context.replicas().find(group).ifPresent(this::placed);
+            }
+        }
+    }
+
+    /** Called when a group is new, or has another leader or other members. */
+    public void placed(ReplicaIndex.Group group) {
+        if (mayMove()
+                && (!group.members().equals(Members.of(group.partition()))
+                        || group.members().stream()
+                                .map(Member::node)
+                                .anyMatch(node ->
+                                        presence.isGivenUp(node) || presence.isAbsent(node)))) {
+            queue.add(group.id());
+        }
+    }
+
     public boolean isQuiet() {
-        return moves.isEmpty() && !noting;
+        return moves.isEmpty() && !isBehind && recorded.isQuiet();
     }
 
     /** Returns whether a move in progress takes the node out of the system group. */
@@ -180,8 +190,8 @@ public final class Relocation {
                         .filter(node -> !node.leaves() && !context.failures().isAway(node.node()))
                         .toList();
         List<Cooling.Group> groups =
-                reportedGroups().stream()
-                        .filter(group -> findings.groups().contains(group.id()))
+                findings.groups().stream()
+                        .flatMap(this::reported)
                         .map(group ->
                                 new Cooling.Group(
                                         group.id(),
@@ -205,32 +215,63 @@ public final class Relocation {
     }
 
     private void look() {
-        optional.keySet().retainAll(moves.keySet());
-        copies = moves.keySet().stream().filter(this::isCopied).count();
-        copiesMax =
-                Math.max(
-                        MOVES_MAX,
-                        NodeList.with(NodeRole.STORAGE, presence.all()).size()
-                                / Placement.REPLICAS);
-        Load load = load();
-        boolean hasStandIns = context.records().level() >= FeatureLevel.NODES_JOIN;
-        Headroom headroom = context.usage().headroom();
-        Succession succession = new Succession(presence, hasStandIns, load, headroom);
-        consider(GroupId.SYSTEM, succession, headroom);
-        for (TableRecord record : List.copyOf(context.tables().all())) {
-            noteMembers(record);
-            for (PartitionDescriptor partition : record.table().allPartitions()) {
-                consider(new GroupId(partition.groupId()), succession, headroom);
+        queue.watch(presence);
+        Examination examination = new Examination();
+        examination.take(GroupId.SYSTEM);
+        List.copyOf(moves.keySet()).forEach(examination::take);
+        examination.takeDue();
+        queue.nextSwept().forEach(examination::take);
+        if (moves.isEmpty() && !isBehind) {
+            balance(
+                    new Balancing.View(
+                            presence, examination.headroom, examination.load, this::coldestFirst));
+        }
+    }
+
+    /** The decisions of one tick. It examines no group twice. */
+    private final class Examination {
+        final Load load = load();
+        final Headroom headroom = context.usage().headroom();
+        private final Succession succession =
+                new Succession(
+                        presence,
+                        context.records().level() >= FeatureLevel.NODES_JOIN,
+                        load,
+                        headroom);
+        private final Set<GroupId> taken = new HashSet<>();
+
+        Examination() {
+            copies = moves.keySet().stream().filter(Relocation.this::isCopied).count();
+            copiesMax =
+                    Math.max(
+                            MOVES_MAX,
+                            NodeList.with(NodeRole.STORAGE, presence.all()).size()
+                                    / Placement.REPLICAS);
+        }
+
+        void takeDue() {
+            for (int i = 0; i < DUE_MAX && hasRoom(true) && !uncopied.isEmpty(); i++) {
+                take(uncopied.removeFirst());
+            }
+            for (int i = 0; i < DUE_MAX && hasRoom(false) && queue.hasDue(); i++) {
+                queue.nextDue().ifPresent(this::take);
+            }
+            isBehind = queue.hasDue();
+        }
+
+        void take(GroupId group) {
+            if (taken.add(group)) {
+                context.replicas().find(group).ifPresent(recorded::compare);
+                if (!isGone(group)) {
+                    consider(group, succession, headroom);
+                }
             }
         }
-        if (moves.isEmpty()) {
-            // Balancing moves the groups with the fewest requests; hot groups are left to Cooling.
-            List<Balancing.Group> groups = reportedGroups();
-            Map<GroupId, Long> loads = new HashMap<>();
-            findings.groups().forEach(group -> loads.put(group, findings.of(group).load()));
-            groups.sort(Comparator.comparingLong(group -> loads.getOrDefault(group.id(), 0L)));
-            balance(new Balancing.View(presence, headroom, load, groups));
-        }
+    }
+
+    private boolean hasRoom(boolean isCopied) {
+        return moves.size() < Math.max(STAND_INS_MAX, MOVES_MAX * presence.all().size())
+                && (!isCopied || copies < copiesMax);
     }
 
     /**
@@ -238,17 +279,15 @@ public final class Relocation {
      */
     private Load load() {
         Load load = new Load();
-        for (TableRecord record : context.tables().all()) {
-            for (PartitionDescriptor partition : record.table().allPartitions()) {
-                GroupId group = new GroupId(partition.groupId());
-                List<Member> known =
-                        context.routes()
-                                .find(group)
-                                .map(GroupRoute::members)
-                                .orElseGet(() -> Members.of(partition));
-                moves.getOrDefault(group, known).forEach(member -> load.add(member.node()));
-            }
-        }
+        presence.all()
+                .forEach(node -> load.add(node.node(), context.replicas().on(node.node()).size()));
+        moves.forEach((id, wanted) ->
+                context.replicas()
+                        .find(id)
+                        .ifPresent(group -> {
+                            group.members().forEach(member -> load.add(member.node(), -1));
+                            wanted.forEach(member -> load.add(member.node()));
+                        }));
         return load;
     }
 
@@ -267,26 +306,34 @@ public final class Relocation {
         }
     }
 
+    /** Balancing moves the groups with the fewest requests; hot groups are left to Cooling. */
+    private Stream<Balancing.Group> coldestFirst(NodeId node) {
+        Set<GroupId> groups = context.replicas().on(node);
+        ToLongFunction<GroupId> load =
+                group -> findings.groups().contains(group) ? findings.of(group).load() : 0;
+        return Stream.concat(
+                        groups.stream().filter(group -> load.applyAsLong(group) == 0),
+                        groups.stream()
+                                .filter(group -> load.applyAsLong(group) > 0)
+                                .sorted(Comparator.comparingLong(load)))
+                .flatMap(this::reported);
+    }
+
     /**
-     * Returns the tables' groups whose leaders have reported and are up. Other members are
-     * uncertain.
+     * Returns a table's group if its leader has reported and is up. Other members are uncertain.
      */
-    private List<Balancing.Group> reportedGroups() {
-        List<Balancing.Group> groups = new ArrayList<>();
-        for (TableRecord record : context.tables().all()) {
-            for (PartitionDescriptor partition : record.table().allPartitions()) {
-                context.routes()
-                        .find(new GroupId(partition.groupId()))
-                        .filter(route -> !presence.isAway(route.leader()))
-                        .ifPresent(route ->
-                                groups.add(
-                                        new Balancing.Group(
-                                                route.group(),
-                                                route.members(),
-                                                context.descriptions().sizeBytes(partition))));
-            }
-        }
-        return groups;
+    private Stream<Balancing.Group> reported(GroupId id) {
+        return context
+                .routes()
+                .find(id)
+                .filter(route -> !presence.isAway(route.leader()))
+                .flatMap(_ -> context.replicas().find(id))
+                .map(group ->
+                        new Balancing.Group(
+                                id,
+                                group.members(),
+                                context.descriptions().sizeBytes(group.partition())))
+                .stream();
     }
 
     /**
@@ -296,16 +343,19 @@ public final class Relocation {
         context.routes()
                 .find(group)
                 .filter(route -> context.records().level() >= FeatureLevel.MEMBERS_CHANGE)
-                .filter(route -> route.members().stream().noneMatch(m -> m.node().equals(node)))
+                .filter(route -> !route.hasMember(node))
                 .ifPresent(route ->
                         context.send(
                                 Address.storage(route.leader()), new TellRemoved(group, node)));
     }
 
+    private boolean isGone(GroupId group) {
+        return !group.equals(GroupId.SYSTEM) && context.tables().tableOf(group).isEmpty();
+    }
+
     /** Returns whether the leader reports the wanted members, or the group belongs to no table. */
     private boolean isDone(GroupId group, List<Member> wanted) {
-        boolean isGone = !group.equals(GroupId.SYSTEM) && context.tables().tableOf(group).isEmpty();
-        return isGone
+        return isGone(group)
                 || context.routes()
                         .find(group)
                         .filter(route -> route.members().equals(wanted))
@@ -343,15 +393,14 @@ public final class Relocation {
             return; // Another target would only restart the copy.
         }
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
-        boolean hasRoom =
-                known != null
-                        || (moves.size() < STAND_INS_MAX && (!isCopied || copies < copiesMax));
-        if (step.isPresent() && hasRoom) {
+        if (step.isPresent() && (known != null || hasRoom(isCopied))) {
             copies += isCopied ? 1 : 0;
             moves.put(group, step.get().members());
             optional.remove(group);
             ask(group, step.get().members());
             context.journal().noteGroup(group, step.get().reason());
+        } else if (isCopied) {
+            uncopied.add(group);
         }
     }
 
@@ -443,41 +492,5 @@ public final class Relocation {
                 .ifPresent(route ->
                         context.send(
                                 Address.storage(route.leader()), new ChangeMembers(group, wanted)));
-    }
-
-    // ---- The members in the tables' records
-
-    /**
-     * Updates outdated records one at a time, so that clients' requests get their turn in between.
-     */
-    private void noteMembers(TableRecord record) {
-        if (withPresentMembers(record).isPresent()) {
-            outdated.add(record.id());
-            if (!noting) {
-                noteNext();
-            }
-        }
-    }
-
-    private void noteNext() {
-        noting = !outdated.isEmpty();
-        if (noting) {
-            context.change(outdated.removeFirst(), this::withPresentMembers, this::noteNext);
-        }
-    }
-
-    private Optional<TableRecord> withPresentMembers(TableRecord record) {
-        return record.withMembers(this::presentMembers);
-    }
-
-    private List<MemberDescriptor> presentMembers(PartitionDescriptor partition) {
-        return context.routes()
-                .find(new GroupId(partition.groupId()))
-                .map(GroupRoute::members)
-                .filter(
-                        members -> // An absent member stays in the record.
-                        members.stream().allMatch(m -> m.role() == Member.Role.STORAGE))
-                .map(members -> members.stream().map(Members::describe).toList())
-                .orElse(partition.members());
     }
 }

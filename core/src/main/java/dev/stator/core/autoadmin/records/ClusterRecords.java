@@ -8,6 +8,8 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,9 @@ public final class ClusterRecords {
     private static final int TABLES_AHEAD = 50;
 
     private static final int GROUPS_AHEAD = 200;
+
+    /** The first load lets other events run after so many groups, since MemDS shares the thread. */
+    private static final int GROUPS_PER_STEP = 2_048;
 
     private final SystemPartition partition;
     private final Agenda agenda;
@@ -184,28 +189,93 @@ public final class ClusterRecords {
         return loaded;
     }
 
-    /** Reads all records again. */
-    public void load(Runnable then) {
+    /**
+     * Reads all records.
+     *
+     * @param stored runs when they can be found here
+     * @param each then gets every table
+     */
+    public void load(Runnable stored, Consumer<TableRecord> each, Runnable then) {
+        Runnable tell =
+                () -> {
+                    stored.run();
+                    inSteps(
+                            List.copyOf(tables.all()).iterator(),
+                            each,
+                            () -> {
+                                loaded = true;
+                                then.run();
+                            });
+                };
         new StoredTables()
                 .read(
                         partition,
-                        read -> {
-                            Counters reservedBefore = reserved.value();
-                            loadAtOnce(
-                                    List.of(level, nodes, throttling, events, jobs, reserved),
-                                    () -> {
-                                        // The reserved identifiers stay usable unless another write
-                                        // has moved the counters.
-                                        if (!reserved.value().equals(reservedBefore)) {
-                                            counters = reserved.value();
-                                        }
-                                        loadTransfers(() -> {
-                                            loaded = true;
-                                            tables.become(read);
-                                            then.run();
-                                        });
-                                    });
-                        });
+                        read ->
+                                loadOthers(() ->
+                                        inSteps(
+                                                tables.become(read).iterator(),
+                                                tables::remember,
+                                                tell)));
+    }
+
+    private void loadOthers(Runnable then) {
+        Counters reservedBefore = reserved.value();
+        loadAtOnce(
+                List.of(level, nodes, throttling, events, jobs, reserved),
+                () -> {
+                    // The reserved identifiers stay usable unless another write has moved the
+                    // counters.
+                    if (!reserved.value().equals(reservedBefore)) {
+                        counters = reserved.value();
+                    }
+                    loadTransfers(then);
+                });
+    }
+
+    /** Records that are in use are replaced in one step, so that no feature sees a part of them. */
+    private void inSteps(Iterator<TableRecord> rest, Consumer<TableRecord> each, Runnable then) {
+        int groups = 0;
+        while (rest.hasNext() && (loaded || groups < GROUPS_PER_STEP)) {
+            TableRecord record = rest.next();
+            groups += record.table().partitionCount();
+            each.accept(record);
+        }
+        if (rest.hasNext()) { // The answer queues behind the events that have come meanwhile.
+            partition.get(SystemItems.COUNTERS_KEY, _ -> inSteps(rest, each, then));
+        } else {
+            then.run();
+        }
+    }
+
+    /**
+     * Makes the loaded records current without reading them. A read that is served shows that no
+     * other auto-admin has written since the load. This one knows the outcome of its own writes,
+     * except for creations that it has given up.
+     *
+     * @param then gets the tables whose creation has taken effect after all
+     */
+    public void refresh(Consumer<List<TableRecord>> then) {
+        partition.get(
+                SystemItems.COUNTERS_KEY,
+                _ -> findCreated(ended.doubted().iterator(), new ArrayList<>(), then));
+    }
+
+    private void findCreated(
+            Iterator<TableRecord> rest, List<TableRecord> found, Consumer<List<TableRecord>> then) {
+        if (!rest.hasNext()) {
+            found.forEach(tables::remember);
+            then.accept(found);
+            return;
+        }
+        TableRecord doubted = rest.next();
+        partition.get(
+                TableRecords.keyOf(doubted),
+                item -> {
+                    item.map(SystemItems::decodeTable)
+                            .filter(stored -> stored.id().equals(doubted.id()))
+                            .ifPresent(_ -> found.add(doubted));
+                    findCreated(rest, found, then);
+                });
     }
 
     /** The archivist must never be told pins without those of running exports. */

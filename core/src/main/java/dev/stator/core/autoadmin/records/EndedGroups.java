@@ -36,7 +36,7 @@ final class EndedGroups {
     private long proven = START;
 
     /** Groups of tables whose creation may yet take effect. */
-    private final NavigableMap<GroupId, TableId> inDoubt = new TreeMap<>();
+    private final NavigableMap<GroupId, TableRecord> inDoubt = new TreeMap<>();
 
     private long next = START;
 
@@ -53,14 +53,19 @@ final class EndedGroups {
 
     /** Records that the write that creates the table was sent, and may still take effect. */
     void doubt(TableRecord record) {
-        record.replicas().forEach(replica -> inDoubt.put(replica.group(), record.id()));
+        record.replicas().forEach(replica -> inDoubt.put(replica.group(), record));
+    }
+
+    /** Returns the tables whose creation may yet take effect. */
+    List<TableRecord> doubted() {
+        return inDoubt.values().stream().distinct().toList();
     }
 
     /**
      * Records that the table is stored. That ends the doubt, because a creation is sent only once.
      */
     void created(TableId table) {
-        inDoubt.values().removeIf(table::equals);
+        inDoubt.values().removeIf(record -> record.id().equals(table));
     }
 
     /**

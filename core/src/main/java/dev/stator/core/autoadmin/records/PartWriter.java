@@ -24,7 +24,7 @@ final class PartWriter {
     /** How many deletes are in flight at a time, in the background. */
     private static final int DELETES_MAX = 32;
 
-    /** How many parts may wait to be deleted. The next reload finds any others. */
+    /** How many parts may wait to be deleted. The next tenure finds any others. */
     private static final int UNUSED_MAX = 1_000_000;
 
     private final SystemPartition partition;

@@ -37,7 +37,9 @@ final class StoredTables {
     /** One version of a record. */
     record Version(TableId table, long version) {}
 
+    /** These two maps keep the parts that no added table names. */
     private final Map<PartName, PartitionPart> partitions = new LinkedHashMap<>();
+
     private final Map<PartName, List<PartName>> pages = new LinkedHashMap<>();
     private final NavigableMap<TableId, Stored> live = new TreeMap<>();
     private final NavigableMap<TableId, Stored> dropped = new TreeMap<>();
@@ -96,7 +98,7 @@ final class StoredTables {
         TableRecord record = SystemItems.decodeTable(item);
         Optional<Stored> whole = joined(record, item);
         if (whole.isPresent()) {
-            live.put(record.id(), whole.get());
+            live.put(record.id(), claim(whole.get()));
         } else if (isLacking(record)) {
             throw new MalformedEncodingException(
                     "the system group lacks a partition of table " + record.table().name());
@@ -113,7 +115,7 @@ final class StoredTables {
         }
         Optional<Stored> whole = joined(record, item);
         if (whole.isPresent()) {
-            dropped.put(record.id(), whole.get());
+            dropped.put(record.id(), claim(whole.get()));
         } else if (isLacking(record)) {
             hollow.add(record);
         }
@@ -155,6 +157,12 @@ final class StoredTables {
                 new Stored(PartitionPart.joined(record, all), new TableParts(pageNames, named)));
     }
 
+    private Stored claim(Stored table) {
+        table.parts().pages().forEach(pages::remove);
+        table.parts().partitions().forEach(named -> partitions.remove(named.name()));
+        return table;
+    }
+
     Collection<Stored> live() {
         return live.values();
     }
@@ -173,11 +181,9 @@ final class StoredTables {
 
     /** Returns the parts that no record will ever name again. */
     List<PartName> unused() {
-        Set<PartName> named = new HashSet<>();
-        Stream.concat(live().stream(), dropped().stream())
-                .forEach(stored -> named.addAll(stored.parts().names()));
+
         return Stream.concat(partitions.keySet().stream(), pages.keySet().stream())
-                .filter(name -> !named.contains(name) && !mayYetBeNamed(name))
+                .filter(name -> !mayYetBeNamed(name))
                 .toList();
     }
 

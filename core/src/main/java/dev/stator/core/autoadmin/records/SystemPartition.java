@@ -100,12 +100,14 @@ public final class SystemPartition {
                     if (!(response instanceof PartitionResponse.Page loaded)) {
                         throw new IllegalStateException("to a range read: " + response);
                     }
-                    loaded.items().forEach(each);
                     Optional<Item> last = loaded.lastKey();
-                    if (last.isPresent()) {
+                    if (last.isPresent()) { // The next page is read while this one is decoded.
+
                         PlacementKey key = SystemItems.keyOf(last.get());
                         scan(new KeyRange(key.next(), range.to()), bounds, each, then);
-                    } else {
+                    }
+                    loaded.items().forEach(each);
+                    if (last.isEmpty()) {
                         then.run();
                     }
                 });

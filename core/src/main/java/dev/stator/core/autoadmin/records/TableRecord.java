@@ -395,12 +395,16 @@ public record TableRecord(
             List<PartitionDescriptor> partitions,
             Function<PartitionDescriptor, List<MemberDescriptor>> of) {
         return partitions.stream()
-                .map(partition ->
-                        new PartitionDescriptor(
-                                partition.partitionId(),
-                                partition.range(),
-                                partition.groupId(),
-                                of.apply(partition)))
+                .map(partition -> {
+                    List<MemberDescriptor> members = of.apply(partition);
+                    return members.equals(partition.members())
+                            ? partition
+                            : new PartitionDescriptor(
+                                    partition.partitionId(),
+                                    partition.range(),
+                                    partition.groupId(),
+                                    members);
+                })
                 .toList();
     }
 

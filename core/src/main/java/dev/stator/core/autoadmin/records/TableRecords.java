@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,8 +27,6 @@ import java.util.function.Supplier;
  * items}. One conditional write still commits the change.
  */
 public final class TableRecords {
-    /** Reading so many partitions takes as long as reading one table. */
-    private static final int PARTS_PER_TABLE = 10;
 
     private final ConditionalWriter writer;
     private final PartWriter partWriter;
@@ -38,6 +37,7 @@ public final class TableRecords {
     private TreeMap<String, TableRecord> tables = new TreeMap<>();
     private TreeMap<TableId, TableRecord> byId = new TreeMap<>();
     private TreeMap<GroupId, TableId> groups = new TreeMap<>();
+    private TreeMap<TableId, TableId> owners = new TreeMap<>();
     private TreeMap<TableId, TableRecord> dropped = new TreeMap<>();
 
     /** The items that hold the partitions of each table, including dropped tables. */
@@ -84,14 +84,14 @@ public final class TableRecords {
         return Collections.unmodifiableCollection(dropped.values());
     }
 
-    /** Returns the cost of a reload, as a number of tables. */
-    public int size() {
-        return byId.size() + dropped.size() + groups.size() / PARTS_PER_TABLE;
+    /** Returns the table with the next higher identifier. */
+    public Optional<TableRecord> after(TableId table) {
+        return Optional.ofNullable(byId.higherEntry(table)).map(Map.Entry::getValue);
     }
 
-    /** Returns the number of groups of all tables and their indexes. */
-    public int groupCount() {
-        return groups.size();
+    /** Returns the table that has this identifier, or a global index with it. */
+    public Optional<TableId> tableOf(TableId owner) {
+        return Optional.ofNullable(owners.get(owner));
     }
 
     /** Returns the next slice of the groups that no table has or will have. */
@@ -99,15 +99,20 @@ public final class TableRecords {
         return ended.nextSlice(groups.navigableKeySet());
     }
 
-    /** Replaces all records by those that were read, and deletes the parts that none names. */
-    void become(StoredTables read) {
+    /**
+     * Forgets all records for those that were read, and deletes the parts that none names.
+     *
+     * @return the tables, each of which the caller must {@link #remember}
+     */
+    List<TableRecord> become(StoredTables read) {
+        owners = new TreeMap<>();
         tables = new TreeMap<>();
         byId = new TreeMap<>();
         groups = new TreeMap<>();
         dropped = new TreeMap<>();
         parts = new TreeMap<>();
         for (StoredTables.Stored table : read.live()) {
-            remember(table.record());
+
             parts.put(table.record().id(), table.parts());
         }
         for (StoredTables.Stored table : read.dropped()) {
@@ -117,11 +122,15 @@ public final class TableRecords {
         read.hollow().forEach(record -> forgetDropped(record, () -> {}));
         List<PartName> unused = read.unused();
         Set<PartName> named = new HashSet<>();
-        parts.values().forEach(each -> named.addAll(each.names()));
+        unused.stream()
+                .map(PartName::table)
+                .distinct()
+                .forEach(table -> named.addAll(parts.getOrDefault(table, TableParts.NONE).names()));
         Invariants.check(
                 unused.stream().noneMatch(named::contains),
                 "a part is deleted that a record names");
         partWriter.delete(unused);
+        return read.live().stream().map(StoredTables.Stored::record).toList();
     }
 
     private TableParts partsOf(TableRecord record) {
@@ -138,7 +147,7 @@ public final class TableRecords {
         }
     }
 
-    private void remember(TableRecord record) {
+    void remember(TableRecord record) {
         TableId id = record.id();
         Invariants.check(
                 id.value() < counters.get().nextTable(),
@@ -147,6 +156,7 @@ public final class TableRecords {
                 counters.get().nextTable());
         tables.put(SystemItems.sortKey(record.table().accountId(), record.table().name()), record);
         byId.put(id, record);
+        record.table().partitionsByOwner().keySet().forEach(owner -> owners.put(owner, id));
         ended.created(id);
         for (PartitionDescriptor part : record.table().allPartitions()) {
             own(new GroupId(part.groupId()), id);
@@ -167,6 +177,7 @@ public final class TableRecords {
     private void forget(TableRecord record) {
         tables.remove(SystemItems.sortKey(record.table().accountId(), record.table().name()));
         byId.remove(record.id());
+        record.table().partitionsByOwner().keySet().forEach(owners::remove);
         for (PartitionDescriptor part : record.table().allPartitions()) {
             groups.remove(new GroupId(part.groupId()));
         }
@@ -277,7 +288,7 @@ public final class TableRecords {
                 .send();
     }
 
-    private static PlacementKey keyOf(TableRecord record) {
+    static PlacementKey keyOf(TableRecord record) {
         return SystemItems.tableKey(
                 SystemItems.sortKey(record.table().accountId(), record.table().name()));
     }

@@ -44,6 +44,11 @@ public final class FailureDetector {
         contacts.keySet().retainAll(nodes);
     }
 
+    /** Called before the first heartbeat. No node could answer until then. */
+    public void start() {
+        contacts.values().forEach(contact -> contact.answeredAtNanos = agenda.nowNanos());
+    }
+
     /** Records that the node has answered a heartbeat. */
     public void answered(NodeId node) {
         Contact contact = contacts.get(node);

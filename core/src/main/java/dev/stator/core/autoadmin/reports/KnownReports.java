@@ -5,12 +5,18 @@ import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * The latest report of each group's leader. Storage nodes repeat their reports without end, so a
@@ -23,32 +29,61 @@ public final class KnownReports<R> {
 
     private final Function<R, GroupId> group;
     private final ToLongFunction<R> ballotRound;
+
+    /** Returns a report that says the same in less memory. */
+    private final UnaryOperator<R> compact;
+
     private NavigableMap<GroupId, R> young = new TreeMap<>();
     private NavigableMap<GroupId, R> old = new TreeMap<>();
     private long generationEndsNanos;
     private boolean begun;
 
-    private KnownReports(Function<R, GroupId> group, ToLongFunction<R> ballotRound) {
+    private KnownReports(
+            Function<R, GroupId> group, ToLongFunction<R> ballotRound, UnaryOperator<R> compact) {
+        this.compact = compact;
         this.group = group;
         this.ballotRound = ballotRound;
     }
 
     /** Returns an empty set of reports on leaders and members. */
     public static KnownReports<GroupRoute> ofRoutes() {
-        return new KnownReports<>(GroupRoute::group, GroupRoute::ballotRound);
+        Map<NodeId, NodeId> nodes = new HashMap<>();
+        Map<Member, Member> members = new HashMap<>();
+        return new KnownReports<>(
+                GroupRoute::group,
+                GroupRoute::ballotRound,
+                route ->
+                        new GroupRoute(
+                                route.group(),
+                                nodes.computeIfAbsent(route.leader(), same -> same),
+                                route.members().stream()
+                                        .map(member ->
+                                                members.computeIfAbsent(member, same -> same))
+                                        .toList(),
+                                route.ballotRound()));
     }
 
     /** Returns an empty set of reports on the counts of items and bytes. */
     public static KnownReports<GroupContents> ofContents() {
-        return new KnownReports<>(GroupContents::group, GroupContents::ballotRound);
+        return new KnownReports<>(GroupContents::group, GroupContents::ballotRound, same -> same);
     }
 
     /** Returns an empty set of reports on how far members lag behind. */
     public static KnownReports<GroupProgress> ofProgress() {
-        return new KnownReports<>(GroupProgress::group, GroupProgress::ballotRound);
+        return new KnownReports<>(
+                GroupProgress::group,
+                GroupProgress::ballotRound,
+                told ->
+                        told.missingEntries().values().stream().allMatch(entries -> entries == 0)
+                                ? new GroupProgress(
+                                        told.group(),
+                                        told.ballotRound(),
+                                        Collections.emptySortedMap())
+                                : told);
     }
 
-    public void put(R report, long nowNanos) {
+    /** Takes a report, and returns the one that was known before. */
+    public Optional<R> put(R report, long nowNanos) {
         if (!begun || generationEndsNanos - nowNanos <= 0) {
             begun = true;
             generationEndsNanos = nowNanos + GENERATION_NANOS;
@@ -56,9 +91,18 @@ public final class KnownReports<R> {
             young = new TreeMap<>();
         }
         GroupId of = group.apply(report);
-        R known = find(of).orElse(report);
-        boolean later = ballotRound.applyAsLong(report) >= ballotRound.applyAsLong(known);
-        young.put(of, later ? report : known);
+        R renewed = young.get(of);
+        R known = renewed != null ? renewed : old.remove(of);
+        R latest = known;
+        if (known == null
+                || (ballotRound.applyAsLong(report) >= ballotRound.applyAsLong(known)
+                        && !report.equals(known))) {
+            latest = compact.apply(report);
+        }
+        if (latest != null && !latest.equals(renewed)) {
+            young.put(group.apply(latest), latest);
+        }
+        return Optional.ofNullable(known);
     }
 
     public void forget(GroupRanges ended) {

@@ -4,6 +4,7 @@ import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +116,11 @@ final class HeatHistory {
             this.resolution = resolution;
             newest = stepOf(last, resolution);
             first = Math.max(0, newest - STEPS + 1);
+        }
+
+        /** Returns the groups that have had requests. */
+        Set<GroupId> groups() {
+            return groups.keySet();
         }
 
         int stepSeconds() {

@@ -2,20 +2,27 @@ package dev.stator.core.autoadmin.splits;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.HeatMap;
+import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Lists the ranges, sizes, heat and splits of partitions for operators. */
 final class PartitionReader {
@@ -36,7 +43,18 @@ final class PartitionReader {
 
     AdminResponse list(long afterGroup) {
         after = afterGroup;
-        for (TableRecord record : context.tables().all()) {
+        TableRecords tables = context.tables();
+        Optional<TableRecord> first =
+                after == 0
+                        ? tables.after(TableSlice.START)
+                        : context.replicas()
+                                .find(new GroupId(after))
+                                .flatMap(group -> tables.find(group.table()))
+                                .filter(record -> !CanaryAccount.owns(record.table()));
+        for (Optional<TableRecord> next = first;
+                next.isPresent() && page.size() <= PAGE_PARTITIONS;
+                next = tables.after(next.get().id())) {
+            TableRecord record = next.get();
             if (CanaryAccount.owns(record.table())) {
                 continue;
             }
@@ -78,16 +96,24 @@ final class PartitionReader {
 
     /** Gives rows to the partitions whose peaks are the highest. */
     AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.Window window) {
+        Set<TableId> hottest = hottestTables(request, window);
         List<Candidate> all = new ArrayList<>();
+        int partitions = 0;
         for (TableRecord record : context.tables().all()) {
             if (!isAskedFor(record, request)) {
                 continue;
             }
+            partitions += record.table().partitionCount();
+            if (all.size() >= HEAT_ROWS && !hottest.contains(record.id())) {
+                continue;
+            }
             BiConsumer<String, List<PartitionDescriptor>> add =
-                    (index, partitions) -> {
-                        for (PartitionDescriptor each : partitions) {
+                    (index, owned) -> {
+                        for (PartitionDescriptor each : owned) {
                             long peak = window.peak(new GroupId(each.groupId()));
-                            all.add(new Candidate(record, index, each, all.size(), peak));
+                            if (peak > 0 || all.size() < HEAT_ROWS) {
+                                all.add(new Candidate(record, index, each, all.size(), peak));
+                            }
                         }
                     };
             add.accept("", record.table().partitions());
@@ -110,7 +136,23 @@ final class PartitionReader {
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - window.fromNanos());
         return new AdminResponse.Heat(
                 new HeatMap(
-                        context.wallMillis() - ageMillis, window.stepSeconds(), all.size(), rows));
+                        context.wallMillis() - ageMillis, window.stepSeconds(), partitions, rows));
+    }
+
+    private Set<TableId> hottestTables(GroupCall.DescribeHeat request, HeatHistory.Window window) {
+        return window.groups().stream()
+                .map(group -> Map.entry(group, window.peak(group)))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .flatMap(peak ->
+                        context
+                                .tables()
+                                .tableOf(peak.getKey())
+                                .flatMap(context.tables()::find)
+                                .stream())
+                .filter(record -> isAskedFor(record, request))
+                .limit(HEAT_ROWS)
+                .map(TableRecord::id)
+                .collect(Collectors.toSet());
     }
 
     private static boolean isAskedFor(TableRecord record, GroupCall.DescribeHeat request) {

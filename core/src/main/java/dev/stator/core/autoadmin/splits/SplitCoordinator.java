@@ -302,7 +302,7 @@ public final class SplitCoordinator {
             if (commit == Commit.DONE) {
                 then.run();
             } else {
-                context.reload(this::end);
+                context.reload(commit, this::end);
             }
         }
 

@@ -24,11 +24,13 @@ final class StreamRetention {
     private static final long LOOK_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final AdminContext context;
+    private final TableSweep sweep;
     private int underWay;
     private long lookAtNanos;
 
     StreamRetention(AdminContext context) {
         this.context = context;
+        this.sweep = new TableSweep(context, LOOK_EVERY_NANOS);
         this.lookAtNanos = context.nowNanos();
     }
 
@@ -43,14 +45,11 @@ final class StreamRetention {
     /** Called with every tick, once the records are loaded. */
     void enforce() {
         boolean isIdle = underWay == 0 && context.tasks().queued() == 0;
+        if (isIdle) {
+            sweep.advance(this::forgetExpired);
+        }
         if (!isIdle || lookAtNanos - context.nowNanos() > 0) {
             return;
-        }
-        for (TableRecord record : context.tables().all()) {
-            if (underWay < CHANGES_MAX && withoutForgotten(record).isPresent()) {
-                underWay++;
-                context.change(record.id(), this::withoutForgotten, () -> underWay--);
-            }
         }
         for (TableRecord record : outdated()) {
             if (underWay < CHANGES_MAX) {
@@ -61,6 +60,18 @@ final class StreamRetention {
         if (underWay < CHANGES_MAX) { // At the bound, more may be due at once.
             lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
         }
+    }
+
+    /** Returns false if the table has to wait, because enough changes are queued. */
+    private boolean forgetExpired(TableRecord record) {
+        if (underWay == CHANGES_MAX) {
+            return false;
+        }
+        if (withoutForgotten(record).isPresent()) {
+            underWay++;
+            context.change(record.id(), this::withoutForgotten, () -> underWay--);
+        }
+        return true;
     }
 
     /** Returns the dropped tables that are to be forgotten. */

@@ -52,23 +52,26 @@ final class StreamShardRollover {
 
     private final AdminContext context;
     private final long shardMillis;
+    private final long lookEveryNanos;
+    private final TableSweep sweep;
     private final NavigableMap<GroupId, Ending> endings = new TreeMap<>();
 
     /** Whether a record is being changed. */
     private boolean noting;
 
-    private long lookAtNanos;
     private long askAtNanos;
 
     /** A shard that is to end. */
     private static final class Ending {
         private final TableId table;
         private final StreamBounds shard;
+        private final long askedNanos;
 
         /** The shard that succeeds it; null until the partition has reported it. */
         private @Nullable StreamBounds next;
 
-        Ending(TableId table, StreamBounds shard) {
+        Ending(TableId table, StreamBounds shard, long askedNanos) {
+            this.askedNanos = askedNanos;
             this.table = table;
             this.shard = shard;
         }
@@ -77,18 +80,21 @@ final class StreamShardRollover {
     StreamShardRollover(AdminContext context) {
         this.context = context;
         this.shardMillis = context.periods().streams().shardMillis();
-        this.lookAtNanos = context.nowNanos();
+        this.lookEveryNanos =
+                TimeUnit.MILLISECONDS.toNanos(
+                        Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD));
+        this.sweep = new TableSweep(context, lookEveryNanos);
         this.askAtNanos = context.nowNanos();
     }
 
     /** Called with every tick, once the records are loaded. */
     void advance() {
         long now = context.nowNanos();
-        if (lookAtNanos - now <= 0 && context.records().level() >= FeatureLevel.NODES_JOIN) {
-            long everyMillis = Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD);
-            lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(everyMillis);
-            endings.values().removeIf(ending -> ending.next == null);
-            context.tables().all().forEach(this::findOld);
+        if (context.records().level() >= FeatureLevel.NODES_JOIN) {
+            endings.values()
+                    .removeIf(ending ->
+                            ending.next == null && now - ending.askedNanos >= lookEveryNanos);
+            sweep.advance(this::findOld);
         }
         if (askAtNanos - now <= 0 && !endings.isEmpty()) {
             askAtNanos = now + ASK_AGAIN_NANOS;
@@ -96,12 +102,13 @@ final class StreamShardRollover {
         }
     }
 
-    private void findOld(TableRecord record) {
+    /** Returns false if the table may have more old shards than could be asked for now. */
+    private boolean findOld(TableRecord record) {
         StreamRecord stream = record.latestStream();
         if (stream == null
                 || !stream.settings().enabled()
                 || record.status() == TableStatus.DELETING) {
-            return;
+            return true;
         }
         for (int i = 0; i < stream.bounds().size() && endings.size() < ASKED_MAX; i++) {
             StreamShardLine line = stream.bounds().get(i);
@@ -110,9 +117,10 @@ final class StreamShardRollover {
                 GroupId group = new GroupId(record.table().partitions().get(i).groupId());
                 StreamBounds shard =
                         new StreamBounds(stream.label(), line.last().sinceLsn(), StreamBounds.OPEN);
-                endings.putIfAbsent(group, new Ending(record.id(), shard));
+                endings.putIfAbsent(group, new Ending(record.id(), shard, context.nowNanos()));
             }
         }
+        return endings.size() < ASKED_MAX;
     }
 
     private void ask(GroupId group, Ending ending) {

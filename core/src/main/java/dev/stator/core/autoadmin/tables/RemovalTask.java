@@ -53,7 +53,7 @@ final class RemovalTask implements TaskQueue.Task {
             context.removed(table);
             context.tasks().finished();
         } else {
-            context.reload(this::start);
+            context.reload(commit, this::start);
         }
     }
 }

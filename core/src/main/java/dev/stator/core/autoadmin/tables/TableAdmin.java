@@ -53,13 +53,7 @@ public final class TableAdmin {
     }
 
     public void describe(AdminRequest.DescribeAccess request, Consumer<AdminResponse> reply) {
-        context.answerAsLeader(
-                () ->
-                        context.tables()
-                                .find(request.accountId(), request.tableName())
-                                .map(TableRecord::access)
-                                .orElse(AdminResponse.Access.MISSING),
-                reply);
+        reader.describe(request, context.redirectedAtEnd(reply));
     }
 
     public void list(AdminRequest.ListTables request, Consumer<AdminResponse> reply) {

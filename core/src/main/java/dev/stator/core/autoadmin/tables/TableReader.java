@@ -7,6 +7,7 @@ import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.SystemPartition;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.reports.Descriptions;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.DescribePolicy;
 import dev.stator.core.wire.AdminRequest.DescribeTable;
 import dev.stator.core.wire.AdminRequest.ListTables;
@@ -80,6 +81,19 @@ final class TableReader {
                                         AdminErrors.notFound(request.tableName()))
                                 : ResourcePolicy.described(SystemItems.policy(item)),
                 reply);
+    }
+
+    /** Requests for items may wait for this answer, so it does not wait for a takeover. */
+    void describe(AdminRequest.DescribeAccess request, Consumer<AdminResponse> reply) {
+        read(
+                request.accountId(),
+                request.tableName(),
+                item -> SystemItems.decodeTable(item).access(),
+                answer ->
+                        reply.accept(
+                                answer instanceof AdminResponse.Failed
+                                        ? AdminResponse.Access.MISSING
+                                        : answer));
     }
 
     private void read(

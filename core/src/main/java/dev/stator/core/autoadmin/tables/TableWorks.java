@@ -207,7 +207,9 @@ final class TableWorks {
     }
 
     private void advance(TableId table) {
-        of(table).values().forEach(Work::advance);
+        if (context.records().isLoaded()) {
+            of(table).values().forEach(Work::advance);
+        }
     }
 
     private Map<Kind, Work> of(TableId table) {

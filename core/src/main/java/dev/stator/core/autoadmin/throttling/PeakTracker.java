@@ -56,21 +56,15 @@ final class PeakTracker {
         Key key = new Key(peak.tableOrIndex(), peak.access());
         Tracked entry =
                 tracked.computeIfAbsent(
-                        key, _ -> tableOf(peak.tableOrIndex()).map(Tracked::new).orElse(null));
+                        key,
+                        _ ->
+                                context.tables()
+                                        .tableOf(peak.tableOrIndex())
+                                        .map(Tracked::new)
+                                        .orElse(null));
         if (entry != null) {
             entry.growth.see(peak.unitsPerSecond());
         }
-    }
-
-    private Optional<TableId> tableOf(TableId tableOrIndex) {
-        return context.tables()
-                .find(tableOrIndex)
-                .or(() ->
-                        context.tables().all().stream()
-                                .filter(record ->
-                                        throughputOf(record.table(), tableOrIndex).isPresent())
-                                .findFirst())
-                .map(TableRecord::id);
     }
 
     /** Queues the raises that are due, and forgets what is at rest. */

@@ -8,6 +8,7 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Notices when another node falls silent, restarts or comes back. Its groups then need a leader, or
@@ -16,65 +17,53 @@ import java.util.TreeMap;
 public final class PeerWatch {
     private final Leases leases;
     private List<NodeId> nodes;
-    private List<NodeId> memDsNodes;
+
     private List<NodeId> storageNodes;
     private final SequencedMap<NodeId, Long> heard = new TreeMap<>();
     private final SequencedMap<NodeId, Long> exchanging = new TreeMap<>();
 
-    /** The most important change among the nodes since the last look. */
-    public enum News {
-        NONE,
-        /** A node is back, and messages to it may have been lost. */
-        BACK,
-        /** A node is silent or has restarted, so it may have forgotten what it was told. */
-        ANOTHER_RUN
-    }
-
     PeerWatch(Leases leases, List<NodeId> nodes) {
         this.leases = leases;
         this.nodes = nodes;
-        this.memDsNodes = nodes;
+
         this.storageNodes = nodes;
     }
 
     /** Takes the cluster's new list of nodes. */
     public void become(List<ClusterNode> present) {
         nodes = present.stream().map(ClusterNode::node).toList();
-        memDsNodes = with(NodeRole.MEMDS, present);
-        storageNodes = with(NodeRole.STORAGE, present);
+        storageNodes =
+                NodeList.with(NodeRole.STORAGE, present).stream().map(ClusterNode::node).toList();
         leases.know(nodes);
         heard.keySet().retainAll(nodes);
         exchanging.keySet().retainAll(nodes);
-    }
-
-    private static List<NodeId> with(NodeRole role, List<ClusterNode> nodes) {
-        return NodeList.with(role, nodes).stream().map(ClusterNode::node).toList();
     }
 
     List<NodeId> nodes() {
         return nodes;
     }
 
-    public List<NodeId> memDsNodes() {
-        return memDsNodes;
-    }
-
-    /** Returns the storage nodes. One of them leads the system group and runs auto-admin. */
     public List<NodeId> storageNodes() {
         return storageNodes;
     }
 
-    public News look(long nowNanos) {
-        News news = News.NONE;
+    /**
+     * Returns whether a node has fallen silent, restarted or come back since the last look.
+     *
+     * @param heardAgain gets each node that may have missed or forgotten what it was told
+     */
+    public boolean look(long nowNanos, Consumer<NodeId> heardAgain) {
+        boolean news = false;
         for (NodeId node : nodes) {
             long run = leases.heardIncarnation(node, nowNanos);
             Long before = heard.put(node, run);
             long since = leases.exchangingSinceNanos(node);
             Long sinceBefore = exchanging.put(node, since);
-            if (before != null && before != run) {
-                news = News.ANOTHER_RUN;
-            } else if (sinceBefore != null && sinceBefore != since && news == News.NONE) {
-                news = News.BACK;
+            news |=
+                    (before != null && before != run)
+                            || (sinceBefore != null && sinceBefore != since);
+            if (run != 0 && (before == null || before != run)) {
+                heardAgain.accept(node);
             }
         }
         return news;

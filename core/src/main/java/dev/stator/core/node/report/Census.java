@@ -317,6 +317,10 @@ final class Census {
         }
     }
 
+    Optional<GroupContents> contents(GroupId group) {
+        return Optional.ofNullable(counted.get(group)).map(Counted::contents);
+    }
+
     OptionalLong sizeBytes(GroupId group) {
         Counted last = counted.get(group);
         return last == null
@@ -341,7 +345,7 @@ final class Census {
         return told;
     }
 
-    /** Returns the next slice of the counts, for every auto-admin. */
+    /** Returns the next slice of the counts. */
     ContentsCounted nextCounted() {
         int size = RouteReporter.sliceGroups(counted.size());
         List<GroupContents> slice = new ArrayList<>();

@@ -6,16 +6,11 @@ import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.leadership.LeadershipReturn;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.replica.HostedReplica;
-import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.MetadataMessage.GroupProgress;
+import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.MadeSplit;
 import dev.stator.core.wire.MetadataMessage.OwnedPartition;
-import dev.stator.core.wire.MetadataMessage.ProgressTold;
-import dev.stator.core.wire.MetadataMessage.PushRoutes;
-import dev.stator.core.wire.MetadataMessage.PushSplits;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.model.table.MemberDescriptor;
@@ -25,6 +20,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +28,12 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * Reports a shard's groups to every MemDS and auto-admin: changes at once, and one slice of
- * everything each second. The groups of that slice are also candidates for a {@link
- * LeadershipReturn}.
+ * Reports a shard's groups to MemDS and auto-admin: changes at once, and one slice of everything
+ * each second. The groups of that slice are also candidates for a {@link LeadershipReturn}.
  */
 public final class Reports {
     private static final long REPORT_NANOS = 1_000_000_000L;
@@ -46,7 +42,8 @@ public final class Reports {
     private static final int FINDINGS_MAX = 256;
 
     private final ShardContext shard;
-    private final RouteReporter routes = new RouteReporter();
+    private final ReportSender sender;
+    private final RouteReporter routes;
     private final Census census;
     private final LeadershipReturn leaderships = new LeadershipReturn();
     private final Map<GroupId, Finding> findings = new TreeMap<>();
@@ -54,6 +51,9 @@ public final class Reports {
 
     public Reports(ShardContext shard) {
         this.shard = shard;
+        this.sender =
+                new ReportSender(shard.address().node(), shard.peers().storageNodes(), shard::send);
+        this.routes = sender.routes();
         this.nextNanos = shard.nowNanos();
         this.census =
                 new Census(
@@ -67,9 +67,8 @@ public final class Reports {
                         shard.nowNanos());
     }
 
-    /** Returns the record of which groups the shard leads and which replicas it has. */
-    public RouteReporter routes() {
-        return routes;
+    public ReportSender sender() {
+        return sender;
     }
 
     public void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads) {
@@ -110,23 +109,17 @@ public final class Reports {
 
     /** Reports the leaderships gained and the splits applied since the last call. */
     public void tellNews(Map<GroupId, HostedReplica> replicas) {
-        routes.takeNews()
-                .ifPresent(news -> {
-                    tellMemDs(news, replicas);
-                    tellAdmins(news);
-                });
+        if (sender.hasNews()) {
+            sender.tellNews(new Replicas(replicas));
+        }
     }
 
     public void onTick(NavigableMap<GroupId, HostedReplica> replicas, long nowNanos) {
         census.onTick(replicas, CountedReplica::new, nowNanos);
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
-            PushRoutes slice = routes.nextRoutes();
-            tellMemDs(slice, replicas);
-            tellAdmins(slice);
-            tellAdmins(progress(slice, replicas));
-            tellAdmins(routes.nextReplicas());
-            tellAdmins(census.nextCounted());
+            List<GroupRoute> slice = sender.tellSlice(new Replicas(replicas));
+            sender.tellAdmins(census.nextCounted());
             tellFindings();
             leaderships.look(
                     led(slice, replicas).stream().map(LeadershipReturn::led).toList(), nowNanos);
@@ -141,7 +134,7 @@ public final class Reports {
                 .forEach(told::add);
         findings.clear();
         if (!told.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
-            tellAdmins(new SplitMessage.FindingsTold(told));
+            sender.tellAdmins(new SplitMessage.FindingsTold(told));
         }
     }
 
@@ -149,41 +142,42 @@ public final class Reports {
      * Returns the replicas of a slice. It omits the system group, whose hand-over would move
      * auto-admin.
      */
-    private static List<HostedReplica> led(PushRoutes slice, Map<GroupId, HostedReplica> replicas) {
-        return slice.routes().stream()
+    private static List<HostedReplica> led(
+            List<GroupRoute> slice, Map<GroupId, HostedReplica> replicas) {
+        return slice.stream()
                 .filter(route -> !route.group().equals(GroupId.SYSTEM))
                 .map(route -> replicas.get(route.group()))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    private static ProgressTold progress(PushRoutes slice, Map<GroupId, HostedReplica> replicas) {
-        List<GroupProgress> progress = new ArrayList<>();
-        for (GroupRoute route : slice.routes()) {
-            HostedReplica replica = replicas.get(route.group());
-            if (replica != null) {
-                progress.add(
-                        new GroupProgress(
-                                route.group(),
-                                route.ballotRound(),
-                                replica.group().missingEntries()));
-            }
-        }
-        return new ProgressTold(progress);
-    }
+    private final class Replicas implements ReportSender.Source {
+        private final Map<GroupId, HostedReplica> byGroup;
 
-    /** Sends splits before routes, because MemDS takes a route only for a group that it knows. */
-    private void tellMemDs(PushRoutes told, Map<GroupId, HostedReplica> replicas) {
-        List<MadeSplit> splits =
-                led(told, replicas).stream().flatMap(parent -> lastSplit(parent).stream()).toList();
-        if (!splits.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS_ANNOUNCED) {
-            tellMemDs(new PushSplits(splits));
+        Replicas(Map<GroupId, HostedReplica> byGroup) {
+            this.byGroup = byGroup;
         }
-        tellMemDs(told);
-    }
 
-    private static Optional<MadeSplit> lastSplit(HostedReplica parent) {
-        return parent.partition().splits().last().map(split -> made(parent, split));
+        @Override
+        public Optional<MadeSplit> lastSplit(GroupId group) {
+            HostedReplica parent = byGroup.get(group);
+            return parent == null || shard.port().featureLevel() < FeatureLevel.SPLITS_ANNOUNCED
+                    ? Optional.empty()
+                    : parent.partition().splits().last().map(split -> made(parent, split));
+        }
+
+        @Override
+        public SequencedMap<NodeId, Long> missingEntries(GroupId group) {
+            HostedReplica replica = byGroup.get(group);
+            return replica == null
+                    ? Collections.emptySortedMap()
+                    : replica.group().missingEntries();
+        }
+
+        @Override
+        public Optional<GroupContents> contents(GroupId group) {
+            return census.contents(group);
+        }
     }
 
     private static MadeSplit made(HostedReplica parent, SplitHistory.Split split) {
@@ -195,17 +189,5 @@ public final class Reports {
                 new OwnedPartition(
                         new TableId(parent.descriptor().tableId()),
                         new PartitionDescriptor(child, split.range(), child, members)));
-    }
-
-    private void tellMemDs(Message message) {
-        for (NodeId node : shard.peers().memDsNodes()) {
-            shard.send(Address.memDs(node), message);
-        }
-    }
-
-    private void tellAdmins(Message message) {
-        for (NodeId node : shard.peers().storageNodes()) {
-            shard.send(Address.admin(node), message);
-        }
     }
 }

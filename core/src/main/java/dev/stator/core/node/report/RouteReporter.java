@@ -9,13 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks what a shard reports about its groups: which it leads, to every MemDS and auto-admin, and
- * which replicas it has, to every auto-admin. A change is sent at once and is not acknowledged. One
- * slice of everything is sent each second, which repairs lost messages at a constant cost. Only the
- * shard's thread uses this class.
+ * Tracks what a shard reports about its groups: which it leads, and which replicas it has. A change
+ * is sent at once and is not acknowledged. One slice of everything is sent each second, which
+ * repairs lost messages at a constant cost. Only the shard's thread uses this class.
  */
 public final class RouteReporter {
     /** The most groups in one message of changes: about 50 KB on the wire. */
@@ -30,16 +28,16 @@ public final class RouteReporter {
     /** The most slices that cover all groups. With more groups the slices grow. */
     private static final int SLICES_MAX = 180;
 
-    private static final GroupId START = new GroupId(0);
+    static final GroupId START = new GroupId(0);
 
     private final TreeMap<GroupId, GroupRoute> led = new TreeMap<>();
     private final TreeSet<GroupId> held = new TreeSet<>();
     private final TreeMap<GroupId, GroupRoute> news = new TreeMap<>();
-    private @Nullable GroupId routesTold;
+    private GroupId routesTold = START;
     private GroupId replicasTold = START;
 
     /** Records that this node leads the group, or that the group's members have changed. */
-    void leads(GroupRoute route) {
+    public void leads(GroupRoute route) {
         GroupRoute before = led.put(route.group(), route);
         if (!route.equals(before)) {
             news.put(route.group(), route);
@@ -47,7 +45,7 @@ public final class RouteReporter {
     }
 
     /** Records that this node has stopped leading the group. The next leader reports the change. */
-    void leadsNoMore(GroupId group) {
+    public void leadsNoMore(GroupId group) {
         led.remove(group);
         news.remove(group);
     }
@@ -63,20 +61,28 @@ public final class RouteReporter {
         leadsNoMore(group);
     }
 
-    /** Reports all routes again, because a receiver may have restarted. */
-    public void tellAll() {
-        news.putAll(led);
+    public Optional<GroupRoute> find(GroupId group) {
+        return Optional.ofNullable(led.get(group));
+    }
+
+    int ledCount() {
+        return led.size();
+    }
+
+    /** Returns whether the next slice of routes begins with the first group. */
+    boolean beginsPass() {
+        return routesTold.equals(START);
     }
 
     /** Reports a group again after a split, if this node leads it. */
-    void tellAgain(GroupId group) {
+    public void tellAgain(GroupId group) {
         GroupRoute route = led.get(group);
         if (route != null) {
             news.put(group, route);
         }
     }
 
-    public boolean hasNews() {
+    boolean hasNews() {
         return !news.isEmpty();
     }
 
@@ -99,16 +105,20 @@ public final class RouteReporter {
     /** Returns the next slice of the groups that this node leads. */
     PushRoutes nextRoutes() {
         int size = sliceGroups(led.size());
+        List<GroupRoute> routes = routesAfter(routesTold, size);
+        routesTold = routes.size() < size ? START : routes.getLast().group();
+        return new PushRoutes(routes);
+    }
+
+    List<GroupRoute> routesAfter(GroupId after, int size) {
         List<GroupRoute> routes = new ArrayList<>();
-        var rest = routesTold == null ? led : led.tailMap(routesTold, false);
-        for (GroupRoute route : rest.values()) {
+        for (GroupRoute route : led.tailMap(after, false).values()) {
             if (routes.size() == size) {
                 break;
             }
             routes.add(route);
         }
-        routesTold = routes.size() < size ? null : routes.getLast().group();
-        return new PushRoutes(routes);
+        return routes;
     }
 
     /** Returns the next slice of the replicas that this node has. */

@@ -78,6 +78,7 @@ class MemDsFeedTest {
         feed =
                 new MemDsFeed(
                         voice, agenda, new FailureDetector(agenda), KnownReports.ofRoutes(), NODES);
+        feed.start();
     }
 
     private void start(NodeId node) {

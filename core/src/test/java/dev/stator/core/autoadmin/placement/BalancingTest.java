@@ -104,7 +104,7 @@ class BalancingTest {
         groups.forEach(group -> load.add(group.members().getFirst().node()));
         List<Move> moves =
                 balancing.plan(
-                        new Balancing.View(new Nodes(), headroom(), load, List.copyOf(groups)),
+                        new Balancing.View(new Nodes(), headroom(), load, _ -> groups.stream()),
                         nowNanos);
         for (Move move : moves) {
             groups.set(

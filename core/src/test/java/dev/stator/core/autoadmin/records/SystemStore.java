@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemStore {
     /** Items of a page, so that a few tables take several pages. */
-    int pageItems = 3;
+    public int pageItems = 3;
 
     private final TreeMap<PlacementKey, Item> items = new TreeMap<>();
     private final TreeSet<TableId> everCreated = new TreeSet<>();

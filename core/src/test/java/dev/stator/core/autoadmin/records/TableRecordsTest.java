@@ -75,7 +75,7 @@ class TableRecordsTest {
         }
 
         Admin loaded() {
-            records.load(() -> {});
+            records.load(() -> {}, _ -> {}, () -> {});
             finish();
             return this;
         }
@@ -324,7 +324,10 @@ class TableRecordsTest {
                 wasCut = deposed.serveFirst(step);
                 Admin successor = new Admin();
                 List<TableRecord> second = new ArrayList<>();
-                successor.records.load(() -> second.add(successor.begin(rollingOver(101, 5_000))));
+                successor.records.load(
+                        () -> {},
+                        _ -> {},
+                        () -> second.add(successor.begin(rollingOver(101, 5_000))));
                 wasOvertaken = successor.serveFirst(later);
                 deposed.finish();
                 successor.finish();
@@ -448,7 +451,7 @@ class TableRecordsTest {
             if (admin.calls.isEmpty() && random.nextBoolean()) {
                 wanted.add(admin.begin(change));
             } else if (admin.calls.isEmpty()) {
-                admin.records.load(() -> {});
+                admin.records.load(() -> {}, _ -> {}, () -> {});
             } else if (random.nextInt(10) == 0) {
                 PartitionCall call = admin.calls.removeFirst();
                 store.serve(call.request(), random.nextBoolean());

@@ -12,8 +12,6 @@ import dev.stator.core.autoadmin.records.StreamRecord;
 import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminRequest.CreateTable;
-import dev.stator.core.wire.Message.PartitionCall;
-import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.Item;
@@ -100,28 +98,5 @@ class StreamRetentionTest {
         assertThat(world.store.dropped()).hasSizeGreaterThan(all - 50);
         world.run(LONG_ENOUGH_MILLIS);
         assertThat(world.store.dropped()).isEmpty();
-    }
-
-    @Test
-    void manyDroppedTablesAreReadAnewMoreSeldom() {
-        for (int id = 1; id <= 500; id++) {
-            drop(id, SmallWorld.WALL_MILLIS);
-        }
-        world.lead(NODE_A);
-        world.run(LONG_ENOUGH_MILLIS);
-        assertThat(reads()).isPositive();
-        world.transmitted.clear();
-        world.run(100_000);
-        assertThat(reads()).isZero();
-        world.run(50_000);
-        assertThat(reads()).isPositive();
-    }
-
-    private long reads() {
-        return world.transmitted.stream()
-                .filter(sent ->
-                        sent.message() instanceof PartitionCall call
-                                && call.request() instanceof PartitionRequest.Range)
-                .count();
     }
 }

@@ -211,8 +211,13 @@ class StreamShardRolloverTest {
             world.ask(creation("more" + world.store.tables().size()));
         }
         world.isLost = sent -> sent.message() instanceof EndStreamShard;
-        world.run(SHARD_MILLIS + LATE_MILLIS);
-        assertThat(askedToEnd()).hasSize(StreamShardRollover.ASKED_MAX);
+        int most = 0;
+        for (int millis = 0; millis < SHARD_MILLIS + LATE_MILLIS; millis += 100) {
+            world.transmitted.clear();
+            world.run(100);
+            most = Math.max(most, askedToEnd().size());
+        }
+        assertThat(most).isEqualTo(StreamShardRollover.ASKED_MAX);
 
         world.isLost = _ -> false;
         world.run(2 * LATE_MILLIS);

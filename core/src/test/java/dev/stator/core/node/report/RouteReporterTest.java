@@ -76,15 +76,6 @@ class RouteReporterTest {
         assertThat(told).isGreaterThanOrEqualTo(many);
     }
 
-    @Test
-    void aNodeThatKnowsNothingIsToldEverything() {
-        reporter.leads(route(5, NODE_A, 1));
-        reporter.takeNews();
-        reporter.tellAll();
-        assertThat(reporter.hasNews()).isTrue();
-        assertThat(reporter.takeNews()).contains(new PushRoutes(List.of(route(5, NODE_A, 1))));
-    }
-
     private static GroupRoute route(long group, NodeId leader, long round) {
         return new GroupRoute(
                 new GroupId(group),

@@ -1,0 +1,141 @@
+package dev.stator.core.autoadmin.reports;
+
+import dev.stator.core.metadata.Members;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of all tables, by identifier and by the nodes that have their replicas. It follows
+ * each change of a record or a route, so that no question about one node reads all groups.
+ */
+public final class ReplicaIndex {
+    /** Below every group. */
+    public static final GroupId START = new GroupId(0);
+
+    /**
+     * A group of a table or of one of its indexes.
+     *
+     * @param route null as long as no leader has reported
+     */
+    public record Group(
+            GroupId id, TableId table, PartitionDescriptor partition, @Nullable GroupRoute route) {
+        /** Returns the members that the leader has reported, or else those of the record. */
+        public List<Member> members() {
+            return route == null ? Members.of(partition) : route.members();
+        }
+    }
+
+    private final KnownReports<GroupRoute> routes;
+    private final Consumer<Group> changed;
+    private final NavigableMap<GroupId, Group> groups = new TreeMap<>();
+
+    /** None of these three maps is iterated. */
+    private final Map<TableId, TableDescriptor> tables = new HashMap<>();
+
+    private final Map<NodeId, NavigableSet<GroupId>> byNode = new HashMap<>();
+    private final Map<NodeId, Integer> leads = new HashMap<>();
+
+    /**
+     * @param changed gets each group that is new, or has another record or route
+     */
+    public ReplicaIndex(KnownReports<GroupRoute> routes, Consumer<Group> changed) {
+        this.routes = routes;
+        this.changed = changed;
+    }
+
+    public void put(TableDescriptor table) {
+        TableDescriptor before = tables.put(table.id(), table);
+        if (before != null) {
+            Map<TableId, List<PartitionDescriptor>> gone = before.partitionsByOwner();
+            gone.keySet().removeAll(table.partitionsByOwner().keySet());
+            gone.values().forEach(this::removeAll);
+        }
+        for (PartitionDescriptor partition : table.allPartitions()) {
+            GroupId id = new GroupId(partition.groupId());
+            Group known = groups.get(id);
+            if (known == null) {
+                add(new Group(id, table.id(), partition, routes.find(id).orElse(null)));
+            } else if (!known.partition.equals(partition)) {
+                uncount(known);
+                add(new Group(known.id, known.table, partition, known.route));
+            }
+        }
+    }
+
+    public void remove(TableId table) {
+        TableDescriptor before = tables.remove(table);
+        if (before != null) {
+            removeAll(before.allPartitions());
+        }
+    }
+
+    /** Called when a group has a new leader or new members. */
+    public void reported(GroupId id) {
+        find(id).ifPresent(known -> {
+            uncount(known);
+            add(new Group(known.id, known.table, known.partition, routes.find(id).orElse(null)));
+        });
+    }
+
+    private void removeAll(List<PartitionDescriptor> partitions) {
+        for (PartitionDescriptor partition : partitions) {
+            uncount(Objects.requireNonNull(groups.remove(new GroupId(partition.groupId()))));
+        }
+    }
+
+    private void add(Group group) {
+        groups.put(group.id, group);
+        for (Member member : group.members()) {
+            byNode.computeIfAbsent(member.node(), _ -> new TreeSet<>()).add(group.id);
+        }
+        if (group.route != null) {
+            leads.merge(group.route.leader(), 1, Integer::sum);
+        }
+        changed.accept(group);
+    }
+
+    private void uncount(Group group) {
+        group.members()
+                .forEach(member ->
+                        Objects.requireNonNull(byNode.get(member.node())).remove(group.id));
+        if (group.route != null) {
+            leads.merge(group.route.leader(), -1, Integer::sum);
+        }
+    }
+
+    public Optional<Group> find(GroupId id) {
+        return Optional.ofNullable(groups.get(id));
+    }
+
+    /** Returns a view of all groups. */
+    public NavigableSet<GroupId> all() {
+        return Collections.unmodifiableNavigableSet(groups.navigableKeySet());
+    }
+
+    /** Returns a view of the groups of which the node is a member. */
+    public NavigableSet<GroupId> on(NodeId node) {
+        return Collections.unmodifiableNavigableSet(
+                byNode.getOrDefault(node, Collections.emptyNavigableSet()));
+    }
+
+    public int ledBy(NodeId node) {
+        return leads.getOrDefault(node, 0);
+    }
+}
