@@ -5,6 +5,7 @@ import dev.stator.benchmarks.micro.MicroCommand;
 import dev.stator.benchmarks.peers.PeersCommand;
 import dev.stator.benchmarks.peers.VectorsCommand;
 import dev.stator.benchmarks.replicated.StorageCommand;
+import dev.stator.benchmarks.scale.ScaleCommand;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -26,12 +27,15 @@ public final class Main {
                     case "memds" -> new MemDsCommand(System.out, System.err).execute(rest);
                     case "peers" ->
                             new PeersCommand(System.out, System.err, System.getenv()).execute(rest);
+                    case "scale" ->
+                            new CommandLine(new ScaleCommand())
+                                    .execute(rest.toArray(String[]::new));
                     case "vectors" ->
                             new CommandLine(new VectorsCommand())
                                     .execute(rest.toArray(String[]::new));
                     default -> {
                         System.err.println(
-                                "usage: micro | storage | memds | peers | vectors [ARGUMENT...]");
+                                "usage: micro | storage | memds | peers | scale | vectors [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The directory of a run, with one directory for each cluster. Closing it ends all processes, also
  * from the thread that handles Ctrl-C. A kept one keeps the clusters that are loaded whole.
  */
-final class Workspace implements AutoCloseable {
+public final class Workspace implements AutoCloseable {
     /** The file whose presence says that a cluster has all its items. */
     private static final String LOADED = "loaded";
 
@@ -117,7 +117,7 @@ final class Workspace implements AutoCloseable {
     }
 
     /** Deletes a directory with all in it, if it is there. */
-    static void delete(Path tree) throws IOException {
+    public static void delete(Path tree) throws IOException {
         if (Files.exists(tree)) {
             List<Path> all;
             try (Stream<Path> paths = Files.walk(tree)) {

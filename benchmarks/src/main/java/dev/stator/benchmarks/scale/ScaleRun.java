@@ -1,0 +1,295 @@
+package dev.stator.benchmarks.scale;
+
+import dev.stator.core.operations.tables.TableQuota;
+import dev.stator.core.wire.AdminMessage.NodeReport;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.ScrubCall;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.tools.admin.AdminClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The measurements of one {@link ScaleCluster}. Each prints a row, and fails if its result is
+ * wrong.
+ */
+@SuppressWarnings("AnnotateFormatMethod")
+final class ScaleRun {
+    private static final long POLL_MILLIS = 200;
+
+    private final ScaleCluster cluster;
+    private final ScaleTables tables;
+    private final AdminClient admin;
+    private final PrintWriter out;
+    private long beganNanos = System.nanoTime();
+
+    private record Page(long rows, Optional<String> last) {}
+
+    private interface Listing {
+        Page after(Optional<String> group) throws IOException, InterruptedException;
+    }
+
+    ScaleRun(ScaleCluster cluster, int partitions, PrintWriter out) {
+        this.cluster = cluster;
+        this.tables = new ScaleTables(cluster, partitions);
+        this.admin = new AdminClient(cluster.newClient());
+        this.out = out;
+        out.println(
+                "| groups | what | result | longest step, ms | largest message, KB | MB sent a second |");
+        out.println("|---|---|---|---|---|---|");
+    }
+
+    /** Returns the time since the last row. */
+    private double seconds() {
+        return (System.nanoTime() - beganNanos) / 1e9;
+    }
+
+    private void row(String what, String format, Object... values) {
+        row(cluster.network.takeTraffic(), what, format, values);
+    }
+
+    private void row(ScaleNetwork.Traffic sent, String what, String format, Object... values) {
+        out.printf(
+                Locale.ROOT,
+                "| %,d | %s | %s | %,.0f | %,.0f | %,.1f |%n",
+                tables.groups(),
+                what,
+                String.format(Locale.ROOT, format, values),
+                cluster.takeLongestStepNanos() / 1e6,
+                sent.largestBytes() / 1e3,
+                sent.bytes() / 1e6 / seconds());
+        out.flush();
+        beganNanos = System.nanoTime();
+    }
+
+    private static void require(boolean condition, String otherwise) throws IOException {
+        if (!condition) {
+            throw new IOException(otherwise);
+        }
+    }
+
+    private void awaitUsage() throws IOException, InterruptedException {
+        cluster.await(
+                "the usage of the nodes",
+                POLL_MILLIS,
+                () -> {
+                    List<NodeReport> nodes = cluster.nodes();
+                    return nodes.stream().anyMatch(node -> !node.away())
+                            && nodes.stream()
+                                    .allMatch(node -> node.away() || node.usage().isPresent());
+                });
+    }
+
+    void grow(long groups) throws IOException, InterruptedException {
+        awaitUsage();
+        tables.grow(groups);
+        row("growth", "%,d tables after %.0f s", tables.count(), seconds());
+    }
+
+    /** Waits for a manifest with all groups, and measures the next one. */
+    void manifest() throws IOException, InterruptedException {
+        cluster.await(
+                "a manifest of all groups",
+                POLL_MILLIS,
+                () ->
+                        cluster.manifest()
+                                .filter(it ->
+                                        it.groups() > tables.groups()
+                                                && it.windows() >= tables.count())
+                                .isPresent());
+        long whole = cluster.manifest().orElseThrow().number();
+        cluster.await(
+                "the next manifest",
+                POLL_MILLIS,
+                () -> cluster.manifest().filter(it -> it.number() > whole).isPresent());
+        ScaleArchive.Figures next = cluster.manifest().orElseThrow();
+        require(next.error().isEmpty(), "the archive has failed: " + next.error());
+        row(
+                "manifest",
+                "one of all groups takes %,d ms, and writes %,d KB",
+                next.publishMillis(),
+                next.writtenBytes() / 1_000);
+    }
+
+    void idle(int seconds) throws IOException, InterruptedException {
+        NodeId leader = cluster.leader();
+        long before = cluster.controlNanos(leader);
+        TimeUnit.SECONDS.sleep(seconds);
+        ScaleNetwork.Traffic sent = cluster.network.takeTraffic();
+        row(
+                sent,
+                "idle",
+                "%.0f reports a second from each node; auto-admin and its MemDS take %.0f %% of a core",
+                sent.reports() / seconds() / (cluster.members.size() - ScaleCluster.REAL_NODES),
+                (cluster.controlNanos(leader) - before) / 1e7 / seconds());
+    }
+
+    ScaleTables.Times changes(String what, int rounds) throws IOException, InterruptedException {
+        ScaleTables.Times times = tables.time(rounds);
+        row(
+                what,
+                "CreateTable %.1f ms; a split %.0f ms, of which its record %.1f ms",
+                times.createMillis(),
+                times.splitMillis(),
+                times.recordMillis());
+        return times;
+    }
+
+    /** Makes the calls of {@code stator admin} and the console over HTTP. */
+    void listings(int pagesMax) throws IOException, InterruptedException {
+        int nodes = admin.ask(new NodeCall.ListNodes(false)).nodes().size();
+        require(nodes == cluster.members.size(), "ListNodes has " + nodes + " nodes");
+        row("ListNodes", "%.0f ms", seconds() * 1e3);
+        long partitions = admin.ask(new GroupCall.DescribeHeat("", "", 900)).partitions();
+        require(partitions == tables.groups(), "DescribeHeat counts " + partitions + " partitions");
+        row("DescribeHeat", "%.0f ms", seconds() * 1e3);
+        admin.ask(new ArchiveCall.DescribeArchive(false));
+        row("DescribeArchive", "%.0f ms", seconds() * 1e3);
+        admin.client().ask("ListTables", "{}");
+        row("ListTables", "%.0f ms a page", seconds() * 1e3);
+        list(
+                "ListGroups",
+                tables.groups() + 1,
+                pagesMax,
+                after -> {
+                    GroupCall.Groups page = admin.ask(new GroupCall.ListGroups(after));
+                    return new Page(page.groups().size(), page.lastGroup());
+                });
+        list(
+                "ListPartitions",
+                tables.groups(),
+                pagesMax,
+                after -> {
+                    GroupCall.Partitions page = admin.ask(new GroupCall.ListPartitions(after));
+                    return new Page(page.partitions().size(), page.lastGroup());
+                });
+        list(
+                "ListScrubs",
+                tables.groups() + 1,
+                pagesMax,
+                after -> {
+                    ScrubCall.Scrubs page =
+                            admin.ask(
+                                    new ScrubCall.ListScrubs(after, new LinkedHashMap<>(), false));
+                    return new Page(page.groups().size(), page.lastGroup());
+                });
+    }
+
+    private void list(String call, long expected, int pagesMax, Listing listing)
+            throws IOException, InterruptedException {
+        Optional<String> after = Optional.empty();
+        long rows = 0;
+        int pages = 0;
+        do {
+            Page page = listing.after(after);
+            rows += page.rows();
+            after = page.last();
+        } while (++pages < pagesMax && after.isPresent());
+        require(
+                after.isPresent() || rows == expected,
+                call + " has " + rows + " of " + expected + " groups");
+        row(
+                call,
+                "%.0f ms a page; %s %,d pages take %.1f s",
+                seconds() * 1e3 / pages,
+                after.isPresent() ? "the first" : "all",
+                pages,
+                seconds());
+    }
+
+    /**
+     * @param waits false to give the node up at once, and not when its replicas have stand-ins
+     */
+    void loseNode(boolean waits) throws IOException, InterruptedException {
+        ClusterNode lost = cluster.members.get(ScaleCluster.REAL_NODES);
+        List<GroupId> groups = cluster.standIns.kill(lost.node());
+        if (waits) {
+            cluster.await(
+                    "log replicas",
+                    POLL_MILLIS,
+                    () -> cluster.standIns.lacking(groups, Member::votes) == 0);
+            row(
+                    "a node is lost",
+                    "log replicas stand in for its %,d replicas after %.0f s",
+                    groups.size(),
+                    seconds());
+        }
+        admin.ask(new NodeCall.ReplaceNode(lost.name()));
+        cluster.await(
+                "storage replicas",
+                POLL_MILLIS,
+                () ->
+                        cluster.standIns.lacking(
+                                                groups,
+                                                member -> member.role() == Member.Role.STORAGE)
+                                        == 0
+                                && cluster.nodes().stream()
+                                        .anyMatch(node ->
+                                                node.node().node().equals(lost.node())
+                                                        && node.replicas() == 0));
+        row(
+                "it is replaced",
+                "%,d copies of %d ms each take %.0f s",
+                groups.size(),
+                StandIns.CHANGE_MILLIS,
+                seconds());
+    }
+
+    void takeover() throws IOException, InterruptedException {
+        ItemClient client =
+                new ItemClient(
+                        cluster.newClient(), Math.min(tables.count(), TableQuota.TABLES_MAX));
+        cluster.kill(cluster.leader());
+        cluster.await("the next auto-admin", POLL_MILLIS, () -> !cluster.nodes().isEmpty());
+        double answers = seconds();
+        awaitUsage();
+        cluster.await("MemDS", POLL_MILLIS, cluster::isMemDsCurrent);
+        ItemClient.Result items = client.stop();
+        row(
+                "takeover",
+                "auto-admin answers after %.1f s, MemDS is confirmed after %.1f s; %d of %,d requests for items fail, the slowest takes %,d ms",
+                answers,
+                seconds(),
+                items.errors().size(),
+                items.requests(),
+                items.slowestMillis());
+        require(
+                items.errors().isEmpty(),
+                "requests for items have failed: " + Set.copyOf(items.errors()));
+        require(
+                admin.ask(new GroupCall.DescribeHeat("", "", 900)).partitions() == tables.groups(),
+                "the next auto-admin has other partitions");
+    }
+
+    /** Ends the real nodes one by one, and measures what each frees. */
+    void heap() throws IOException {
+        NodeId leader = cluster.leader();
+        cluster.silence();
+        long all = liveBytes();
+        cluster.kill(leader);
+        long withoutLeader = liveBytes();
+        cluster.kill(cluster.realNodes().getFirst());
+        row(
+                "heap",
+                "%,d MiB on the leading node, %,d MiB on another member of the system group",
+                (all - withoutLeader) >> 20,
+                (withoutLeader - liveBytes()) >> 20);
+    }
+
+    private static long liveBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+}
