@@ -46,7 +46,7 @@ public sealed interface AttributeValue {
 
     record L(List<AttributeValue> elements) implements AttributeValue {
         public L {
-            elements = List.copyOf(elements);
+            elements = elements instanceof NumberList ? elements : List.copyOf(elements);
         }
     }
 

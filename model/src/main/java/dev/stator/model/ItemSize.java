@@ -3,6 +3,7 @@ package dev.stator.model;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.stream.LongStream;
 
 /**
  * Sizes in bytes as the service counts them for its limits and for capacity (developer guide,
@@ -17,7 +18,8 @@ public final class ItemSize {
     public static final int MAX_ITEM_BYTES = 400 * 1_024;
 
     private static final int DOCUMENT_BYTES = 3;
-    private static final int PLAIN_INTEGER_DIGITS = 18;
+    private static final long[] POWERS_OF_TEN =
+            LongStream.iterate(1, power -> power * 10).limit(19).toArray();
 
     private ItemSize() {}
 
@@ -62,6 +64,13 @@ public final class ItemSize {
                 }
                 yield size;
             }
+            case AttributeValue.L(NumberList numbers) -> {
+                int size = DOCUMENT_BYTES + numbers.size();
+                for (int i = 0; i < numbers.size(); i++) {
+                    size += ofNumber(numbers.unscaled(i), numbers.scale(i));
+                }
+                yield size;
+            }
             case AttributeValue.L list -> {
                 int size = DOCUMENT_BYTES + list.elements().size();
                 for (AttributeValue element : list.elements()) {
@@ -81,25 +90,26 @@ public final class ItemSize {
 
     public static int of(DecimalNumber number) {
         BigDecimal value = number.value();
-        if (value.signum() == 0) {
-            return 1;
-        }
-        int digits = value.precision() - trailingZeros(value);
-        int fraction = Math.clamp(value.scale(), 0, digits);
-        int size = 1 + halfUp(digits - fraction) + halfUp(fraction);
-        return value.signum() < 0 ? size + 1 : size;
+        // Only integers that are kept with scale 0 have trailing zeros.
+        return value.scale() == 0 && number.fitsLong()
+                ? ofNumber(value.longValue(), 0)
+                : ofDigits(value.precision(), value.scale(), value.signum() < 0);
     }
 
-    /** Only integers that are kept with scale 0 have any. */
-    private static int trailingZeros(BigDecimal value) {
-        if (value.scale() != 0 || value.precision() > PLAIN_INTEGER_DIGITS) {
-            return 0;
+    private static int ofNumber(long unscaled, int scale) {
+        long significant = Math.abs(unscaled);
+        while (scale == 0 && significant != 0 && significant % 10 == 0) {
+            significant /= 10;
         }
-        int zeros = 0;
-        for (long rest = value.longValue(); rest % 10 == 0; rest /= 10) {
-            zeros++;
-        }
-        return zeros;
+        // 1233 / 4096 is the decimal logarithm of two, so this is right or one too few.
+        int digits = (Long.SIZE - Long.numberOfLeadingZeros(significant)) * 1233 / 4096;
+        return ofDigits(
+                significant < POWERS_OF_TEN[digits] ? digits : digits + 1, scale, unscaled < 0);
+    }
+
+    private static int ofDigits(int digits, int scale, boolean isNegative) {
+        int fraction = Math.clamp(scale, 0, digits);
+        return (isNegative ? 2 : 1) + halfUp(digits - fraction) + halfUp(fraction);
     }
 
     private static int halfUp(int digits) {

@@ -45,4 +45,8 @@ public final class Nearest<T> {
     public List<Neighbor<T>> inOrder() {
         return kept.stream().sorted(nearestFirst).toList();
     }
+
+    void clear() {
+        kept.clear();
+    }
 }

@@ -246,6 +246,7 @@ public final class SearchPage implements ChainedReads {
                 failure = new Failure(row.key(), e);
             }
         }
+        nearest.clear(); // Or the collector would copy the rows while the page waits.
         return heldBytes;
     }
 

@@ -89,13 +89,18 @@ public final class BinaryReader {
 
     public long readVarint() {
         long value = 0;
-        for (int shift = 0; ; shift += 7) {
-            int next = readByte();
+        for (int shift = 0, i = at; ; shift += 7) {
+            if (i == end) {
+                at = i;
+                require(1);
+            }
+            int next = bytes[i++] & 0xFF;
             if (shift == LAST_VARINT_SHIFT && next > 1) {
                 throw new MalformedEncodingException("a varint of more than 64 bits");
             }
             value |= (long) (next & 0x7F) << shift;
             if (next < 0x80) {
+                at = i;
                 return value;
             }
         }

@@ -101,12 +101,15 @@ public final class BinaryWriter {
     /** Writes an unsigned value; negative ones take ten bytes. */
     public void writeVarint(long value) {
         reserve(MAX_VARINT_BYTES);
+        byte[] bytes = buffer;
+        int at = size;
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
-            buffer[size++] = (byte) (rest | 0x80);
+            bytes[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        buffer[size++] = (byte) rest;
+        bytes[at] = (byte) rest;
+        size = at + 1;
     }
 
     /** Writes a signed value; small magnitudes of either sign are short. */

@@ -5,6 +5,7 @@ import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
+import dev.stator.model.NumberList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -101,20 +102,25 @@ public final class ItemCodec {
 
     /** Like {@link #readEncoded}, but keeps only the attributes with these names. */
     public static Item readSome(BinaryReader reader, Predicate<String> names) {
-        BinaryWriter entries = new BinaryWriter();
+        int all = reader.readCount(MIN_ENTRY_BYTES);
+        int[] starts = new int[all];
+        int[] lengths = new int[all];
         int count = 0;
-        for (int left = reader.readCount(MIN_ENTRY_BYTES); left > 0; left--) {
-            int from = reader.position();
+        int bytes = 0;
+        for (int i = 0; i < all; i++) {
+            starts[count] = reader.position();
             boolean isKept = names.test(reader.readString());
             skipValue(reader, 0);
             if (isKept) {
-                entries.writeRaw(reader.unsafeArray(), from, reader.position() - from);
-                count++;
+                lengths[count] = reader.position() - starts[count];
+                bytes += lengths[count++];
             }
         }
-        BinaryWriter item = new BinaryWriter(entries.size() + Long.BYTES * 2);
+        BinaryWriter item = new BinaryWriter(bytes + Long.BYTES * 2);
         item.writeVarint(count);
-        item.writeRaw(entries.unsafeArray(), 0, entries.size());
+        for (int i = 0; i < count; i++) {
+            item.writeRaw(reader.unsafeArray(), starts[i], lengths[i]);
+        }
         return new Item(new EncodedItem(item.unsafeArray(), 0, item.size()));
     }
 
@@ -152,6 +158,12 @@ public final class ItemCodec {
             case AttributeValue.BinarySet(SequencedSet<Bytes> members) -> {
                 writeHead(writer, Tag.BINARY_SET, members.size());
                 members.forEach(writer::writeBytes);
+            }
+            case AttributeValue.L(NumberList numbers) -> {
+                writeHead(writer, Tag.LIST, numbers.size());
+                for (int i = 0; i < numbers.size(); i++) {
+                    NumberCodec.write(writer, numbers.unscaled(i), numbers.scale(i));
+                }
             }
             case AttributeValue.L(List<AttributeValue> elements) -> {
                 writeHead(writer, Tag.LIST, elements.size());
@@ -244,6 +256,13 @@ public final class ItemCodec {
 
     private static AttributeValue readList(BinaryReader reader, int depth) {
         int count = reader.readCount(1);
+        NumberList numbers =
+                count < NumberList.SIZE_MIN || depth > MAX_DEPTH
+                        ? null
+                        : NumberCodec.readList(reader, count);
+        if (numbers != null) {
+            return new AttributeValue.L(numbers);
+        }
         List<AttributeValue> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             elements.add(readValue(reader, depth));

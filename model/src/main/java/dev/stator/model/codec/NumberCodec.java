@@ -1,8 +1,10 @@
 package dev.stator.model.codec;
 
 import dev.stator.model.DecimalNumber;
+import dev.stator.model.NumberList;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Numbers as a tag and as few bytes as is simple: an integer below 64 takes two. */
 final class NumberCodec {
@@ -20,19 +22,45 @@ final class NumberCodec {
         BigDecimal value = number.value();
         int scale = value.scale();
         if (number.fitsLong()) {
-            if (scale == 0) {
-                writer.writeByte(Tag.INTEGER);
-                writer.writeZigzag(value.longValue());
-            } else {
-                writer.writeByte(Tag.DECIMAL);
-                writer.writeZigzag(scale);
-                writer.writeZigzag(number.unscaledLong());
-            }
+            write(writer, scale == 0 ? value.longValue() : number.unscaledLong(), scale);
             return;
         }
         writer.writeByte(Tag.BIG_DECIMAL);
         writer.writeZigzag(scale);
         writer.writeBytes(value.unscaledValue().toByteArray());
+    }
+
+    static void write(BinaryWriter writer, long unscaled, int scale) {
+        if (scale == 0) {
+            writer.writeByte(Tag.INTEGER);
+        } else {
+            writer.writeByte(Tag.DECIMAL);
+            writer.writeZigzag(scale);
+        }
+        writer.writeZigzag(unscaled);
+    }
+
+    /** Reads the elements of a list. Returns null, and reads nothing, unless all fit. */
+    static @Nullable NumberList readList(BinaryReader reader, int count) {
+        BinaryReader ahead =
+                new BinaryReader(
+                        reader.unsafeArray(),
+                        reader.position(),
+                        reader.position() + reader.remaining());
+        NumberList.Builder numbers = null;
+        for (int i = 0; i < count; i++) {
+            int tag = ahead.readByte();
+            if (tag != Tag.INTEGER && tag != Tag.DECIMAL) {
+                return null;
+            }
+            numbers = numbers == null ? new NumberList.Builder(count) : numbers;
+            int scale = tag == Tag.INTEGER ? 0 : ahead.readZigzag32();
+            if (!numbers.tryAdd(ahead.readZigzag(), scale)) {
+                return null;
+            }
+        }
+        reader.skip(ahead.position() - reader.position());
+        return numbers == null ? null : numbers.build();
     }
 
     static DecimalNumber read(BinaryReader reader) {

@@ -3,6 +3,7 @@ package dev.stator.model.table;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
+import dev.stator.model.NumberList;
 import dev.stator.model.error.ApiException;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,9 @@ public record VectorSchema(
                     indexName,
                     "Invalid size for parameter %s, Expected: %s, Actual: %s"
                             .formatted(attribute, dimensions, elements.size()));
+        }
+        if (elements instanceof NumberList) {
+            return; // Its numbers are far below the largest float.
         }
         for (int i = 0; i < dimensions; i++) {
             AttributeValue element = elements.get(i);

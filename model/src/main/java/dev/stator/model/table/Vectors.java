@@ -3,6 +3,8 @@ package dev.stator.model.table;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
+import dev.stator.model.NumberList;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -25,28 +27,44 @@ public final class Vectors {
         if (!(value instanceof AttributeValue.N(DecimalNumber number))) {
             return Float.NaN;
         }
+        return number.fitsLong()
+                ? toFloat(number.unscaledLong(), number.value().scale())
+                : toFloat(number.value());
+    }
+
+    private static float toFloat(List<AttributeValue> elements, int index) {
+        return elements instanceof NumberList numbers
+                ? toFloat(numbers.unscaled(index), numbers.scale(index))
+                : toFloat(elements.get(index));
+    }
+
+    private static float toFloat(long unscaled, int scale) {
         // BigDecimal divides big integers, which only a number midway between two floats needs.
-        int scale = number.value().scale();
-        if (number.fitsLong() && scale > 0 && scale < POWERS_OF_TEN.length) {
-            double near = (double) number.unscaledLong() / POWERS_OF_TEN[scale];
+        if (scale >= 0 && scale < POWERS_OF_TEN.length) {
+            double near = (double) unscaled / POWERS_OF_TEN[scale];
             if ((float) (near * (1 - 1e-15)) == (float) (near * (1 + 1e-15))) {
                 return (float) near;
             }
         }
-        return number.value().floatValue() + 0f; // The sum is never a negative zero.
+        return toFloat(BigDecimal.valueOf(unscaled, scale));
+    }
+
+    private static float toFloat(BigDecimal value) {
+        return value.floatValue() + 0f; // The sum is never a negative zero.
     }
 
     /** Returns null unless each element is a number in the range of floats. */
     public static @Nullable Bytes pack(List<AttributeValue> elements) {
-        ByteBuffer packed =
-                ByteBuffer.allocate(Float.BYTES * elements.size()).order(ByteOrder.LITTLE_ENDIAN);
-        for (AttributeValue element : elements) {
-            float value = toFloat(element);
-            if (!Float.isFinite(value)) {
+        float[] vector = new float[elements.size()];
+        for (int i = 0; i < vector.length; i++) {
+            vector[i] = toFloat(elements, i);
+            if (!Float.isFinite(vector[i])) {
                 return null;
             }
-            packed.putFloat(value);
         }
+        ByteBuffer packed =
+                ByteBuffer.allocate(Float.BYTES * vector.length).order(ByteOrder.LITTLE_ENDIAN);
+        packed.asFloatBuffer().put(vector);
         return Bytes.wrap(packed.array());
     }
 

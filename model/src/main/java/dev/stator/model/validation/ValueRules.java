@@ -5,6 +5,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.NumberList;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -113,7 +114,9 @@ public final class ValueRules {
             boolean fits =
                     switch (value) {
                         case AttributeValue.L(List<AttributeValue> elements) ->
-                                level < MAX_LEVELS && fitLevel(elements, level + 1);
+                                level < MAX_LEVELS
+                                        && (elements instanceof NumberList
+                                                || fitLevel(elements, level + 1));
                         case AttributeValue.M(var entries) ->
                                 level < MAX_LEVELS && fitLevel(entries.values(), level + 1);
                         default -> true;

@@ -43,15 +43,15 @@ public final class ApiJson {
 
     private final JsonParsers parsers =
             new JsonParsers(() ->
-                    JsonFactory.builder()
-                            .recyclerPool(JsonRecyclerPools.threadLocalPool())
-                            .streamReadConstraints(
-                                    StreamReadConstraints.builder()
-                                            .maxNestingDepth(NESTING_MAX)
-                                            .maxNameLength(NAME_LENGTH_MAX)
-                                            .maxStringLength(SizeLimit.STRING_LENGTH_MAX)
-                                            .build())
-                            .build());
+                    new RequestParser.Factory(
+                            JsonFactory.builder()
+                                    .recyclerPool(JsonRecyclerPools.threadLocalPool())
+                                    .streamReadConstraints(
+                                            StreamReadConstraints.builder()
+                                                    .maxNestingDepth(NESTING_MAX)
+                                                    .maxNameLength(NAME_LENGTH_MAX)
+                                                    .maxStringLength(SizeLimit.STRING_LENGTH_MAX)
+                                                    .build())));
 
     private final JsonFactory factory =
             JsonFactory.builder()

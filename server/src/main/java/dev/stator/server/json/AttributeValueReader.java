@@ -4,7 +4,9 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
+import dev.stator.model.NumberList;
 import dev.stator.model.error.Messages;
+import dev.stator.model.table.VectorSchema;
 import dev.stator.model.validation.ValueRules;
 import dev.stator.server.json.RequestReader.Position;
 import dev.stator.server.json.SizeLimit.Part;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * been read to its end. Only the {@link SizeLimit} refuses it at once.
  */
 final class AttributeValueReader {
+    /** The arrays of a longer list take too much memory while they grow. */
+    private static final int UNCOUNTED_NUMBERS_MAX = VectorSchema.DIMENSIONS_MAX;
+
     private final RequestReader in;
     private final ValueErrors errors;
     private final SetReader sets;
@@ -191,8 +196,51 @@ final class AttributeValueReader {
         while (in.nextElement()) {
             in.size().count(1);
             elements.add(value(Position.VALUE, level));
+            if (elements.size() == NumberList.SIZE_MIN) {
+                NumberList numbers = asNumbers(elements, level);
+                if (numbers != null) {
+                    return numbers;
+                }
+            }
         }
         return elements;
+    }
+
+    /**
+     * Reads the rest of a list that may have only numbers. They take less memory than their text,
+     * which is counted already.
+     *
+     * @param elements those read so far; it has all that were read if the result is null
+     */
+    private @Nullable NumberList asNumbers(List<AttributeValue> elements, int level) {
+        NumberList.Builder numbers = new NumberList.Builder(elements.size());
+        for (AttributeValue element : elements) {
+            if (!numbers.tryAdd(element)) {
+                return null;
+            }
+        }
+        for (int count = elements.size(); ; count++) {
+            if (count >= UNCOUNTED_NUMBERS_MAX) {
+                in.countEntry();
+            }
+            if (numerals == null && in.nextNumber(numbers)) {
+                in.size().count(2); // The element and its number.
+                continue;
+            }
+            if (!in.nextUncountedElement()) {
+                return numbers.build();
+            }
+            in.size().count(1);
+            AttributeValue element = value(Position.VALUE, level);
+            if (!numbers.tryAdd(element)) {
+                for (int i = elements.size(); i < Math.min(count + 1, UNCOUNTED_NUMBERS_MAX); i++) {
+                    in.countEntry();
+                }
+                elements.addAll(numbers.build().subList(elements.size(), count));
+                elements.add(element);
+                return null;
+            }
+        }
     }
 
     private AttributeValue map(int level) {

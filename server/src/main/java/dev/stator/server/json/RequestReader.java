@@ -3,6 +3,7 @@ package dev.stator.server.json;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.TruthWords;
 import dev.stator.model.Bytes;
+import dev.stator.model.NumberList;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -159,7 +160,8 @@ final class RequestReader {
         return name;
     }
 
-    private void countEntry() {
+    /** Takes the memory for the objects of a member or an element. */
+    void countEntry() {
         if (--entriesLeft == 0) {
             entriesLeft = ENTRIES_AT_ONCE;
             memory.take(ENTRIES_AT_ONCE * ENTRY_BYTES);
@@ -224,7 +226,17 @@ final class RequestReader {
     /** Moves to the next element of a list, which may be null; false after the last one. */
     boolean nextElement() {
         countEntry();
+        return nextUncountedElement();
+    }
+
+    /** The same for an element that becomes no object. */
+    boolean nextUncountedElement() {
         return parser.nextToken() != JsonToken.END_ARRAY;
+    }
+
+    /** See {@link RequestParser#nextNumber}. */
+    boolean nextNumber(NumberList.Builder numbers) {
+        return parser instanceof RequestParser own && own.nextNumber(numbers);
     }
 
     String string() {

@@ -72,6 +72,9 @@ final class SearchVectorsOperation {
     private static final List<KeyRange> SEGMENTS =
             KeyRange.splitEvenly(InitialPartitions.ON_DEMAND_COUNT);
 
+    private static final List<Integer> ALL_DIMENSIONS =
+            IntStream.range(0, VectorSchema.DIMENSIONS_MAX).boxed().toList();
+
     private static final class Found {
         private final int sizeBytes;
 
@@ -170,6 +173,9 @@ final class SearchVectorsOperation {
     private List<Integer> selectedDimensions(Projection asked) {
         if (!asked.topLevelAttributes().contains(index.attribute())) {
             return List.of();
+        }
+        if (asked.paths().contains(DocumentPath.of(index.attribute()))) {
+            return ALL_DIMENSIONS.subList(0, index.dimensions());
         }
         List<AttributeValue> positions =
                 IntStream.range(0, index.dimensions())
