@@ -29,6 +29,8 @@ public final class WaitingRequests<T> {
     /** A request may wait so long in a queue that grows, and twice as long at most. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    public static final long WAIT_NANOS_MAX = 2 * WAIT_NANOS;
+
     /** Queues whose requests together take this part of a processor are not what saturates it. */
     private static final double LIGHT_USAGE = 0.03;
 

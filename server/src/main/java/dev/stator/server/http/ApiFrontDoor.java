@@ -30,6 +30,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,7 @@ final class ApiFrontDoor {
         return Operation.forTarget(request.headers().get(TARGET));
     }
 
-    /** Takes a request; its body is not touched after this call. */
+    /** Takes a request; its body is not touched after this call, unless it is parsed apart. */
     void handle(Exchange exchange, HttpRequest request, Body body) {
         HttpMethod method = request.method();
         RequestTarget target = RequestTarget.of(request);
@@ -221,19 +222,20 @@ final class ApiFrontDoor {
                 handler.handle(lambdaCall(exchange, request, target, new Bodies(sent, body)));
                 return;
             }
-            ApiCall call = call(exchange, request, target, new Bodies(sent, body));
-            if (target.isRoot()) {
-                handler.handle(call);
-            } else {
-                exchange.respond(HttpResponses.unknown(exchange));
-            }
-        } catch (ApiException refused) {
-            exchange.fail(refused.error());
+            call(exchange, request, target, new Bodies(sent, body));
         } catch (TooLargeException tooLarge) {
             exchange.respond(
                     HttpResponses.bare(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, exchange));
-        } catch (RuntimeException bug) {
-            LOG.error("Request {} failed", exchange.requestId(), bug);
+        } catch (RuntimeException failure) {
+            fail(exchange, failure);
+        }
+    }
+
+    static void fail(Exchange exchange, Throwable failure) {
+        if (failure instanceof ApiException refused) {
+            exchange.fail(refused.error());
+        } else {
+            LOG.error("Request {} failed", exchange.requestId(), failure);
             exchange.fail(HttpResponses.INTERNAL_ERROR);
         }
     }
@@ -315,8 +317,7 @@ final class ApiFrontDoor {
     /** What was sent was signed, and may be compressed. */
     private record Bodies(Body sent, Body plain) {}
 
-    private ApiCall call(
-            Exchange exchange, HttpRequest request, RequestTarget target, Bodies bodies) {
+    private void call(Exchange exchange, HttpRequest request, RequestTarget target, Bodies bodies) {
         Body sent = bodies.sent;
         Body body = bodies.plain;
         Optional<Operation> operation = operationOf(request);
@@ -341,10 +342,28 @@ final class ApiFrontDoor {
             throw new ApiException(MALFORMED);
         }
         ParseMemory memory = exchange.reservation().forParsing(sent.length());
-        ApiRequest read =
-                json.read(operation.get(), body.bytes(), body.offset(), body.length(), memory);
-        admit(exchange, operation.get(), caller, read);
-        return new ApiCall(addressed(read, target.host()), caller, exchange);
+        if (LargeBodies.isLarge(operation.get(), body.length())) {
+            exchange.parseApart(
+                    () -> parse(operation.get(), body, memory),
+                    read -> handOn(exchange, target, caller, read));
+        } else {
+            handOn(exchange, target, caller, parse(operation.get(), body, memory));
+        }
+    }
+
+    private ApiRequest parse(Operation operation, Body body, ParseMemory memory) {
+        return json.read(operation, body.bytes(), body.offset(), body.length(), memory);
+    }
+
+    private void handOn(
+            Exchange exchange, RequestTarget target, CallerIdentity caller, ApiRequest read) {
+        admit(exchange, Objects.requireNonNull(exchange.operation()), caller, read);
+        ApiCall call = new ApiCall(addressed(read, target.host()), caller, exchange);
+        if (target.isRoot()) {
+            handler.handle(call);
+        } else {
+            exchange.respond(HttpResponses.unknown(exchange));
+        }
     }
 
     private ApiCall lambdaCall(

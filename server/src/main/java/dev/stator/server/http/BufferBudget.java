@@ -8,12 +8,23 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * The bytes that requests and responses may take up in memory, of all connections together.
  * Accounts share them by {@link Shares}. Shared by all threads.
+ *
+ * <p>A body, a reservation or a response is one holding, and is given back whole. Small holdings
+ * have some room beyond the bound, so large ones cannot keep them out.
  */
 final class BufferBudget {
     private static final int SPARE_PART = 6;
 
+    /** Small holdings always have this part of the bound. */
+    private static final int SMALL_PART = 16;
+
+    private static final int SMALL_BYTES_MAX = 64 << 10;
+
     private final Shares shares;
     private final AtomicLong usedBytes = new AtomicLong();
+
+    /** The part of the used bytes that is in large holdings. */
+    private final AtomicLong largeBytes = new AtomicLong();
 
     /** Guarded by this. */
     private final TrackedAccounts<Part> parts =
@@ -27,14 +38,31 @@ final class BufferBudget {
     final class Part {
         private final LongAdder heldBytes = new LongAdder();
 
-        /** Takes the bytes if they are there for this account. */
-        boolean tryTake(long bytes) {
-            heldBytes.add(bytes);
-            if (usedBytes.addAndGet(bytes) <= shares.bound() || reserveAllows(this)) {
+        /** Adds bytes to a holding, if they are there for this account. */
+        boolean tryTake(long holdingBytes, long bytes) {
+            long grownBytes = holdingBytes + bytes;
+            if (resize(holdingBytes, grownBytes) <= shares.bound()
+                    || fitsAsSmall(grownBytes)
+                    || reserveAllows(this)) {
                 return true;
             }
-            giveBack(bytes);
+            resize(grownBytes, holdingBytes);
             return false;
+        }
+
+        /** Returns what all accounts hold afterwards. */
+        private long resize(long fromBytes, long toBytes) {
+            long moreLargeBytes = ifLarge(toBytes) - ifLarge(fromBytes);
+            // In this order, no other thread takes large bytes for small ones.
+            if (moreLargeBytes > 0) {
+                largeBytes.addAndGet(moreLargeBytes);
+            }
+            heldBytes.add(toBytes - fromBytes);
+            long used = usedBytes.addAndGet(toBytes - fromBytes);
+            if (moreLargeBytes < 0) {
+                largeBytes.addAndGet(moreLargeBytes);
+            }
+            return used;
         }
 
         /**
@@ -44,18 +72,18 @@ final class BufferBudget {
         boolean isTight(long bodyBytes) {
             long spareBytes = shares.bound() / SPARE_PART;
             return usedBytes.get() + spareBytes + bodyBytes > shares.bound()
-                    && heldBytes.sum() - bodyBytes > spareBytes;
+                    && heldBytes.sum() - bodyBytes > spareBytes
+                    && !fitsAsSmall(bodyBytes);
         }
 
         /** Takes the bytes in any case: for answers, which exist already. */
         void take(long bytes) {
-            heldBytes.add(bytes);
-            usedBytes.addAndGet(bytes);
+            resize(0, bytes);
         }
 
         void giveBack(long bytes) {
             if (bytes != 0) {
-                take(-bytes);
+                resize(bytes, 0);
             }
         }
 
@@ -63,6 +91,19 @@ final class BufferBudget {
         long maxBytes() {
             return shares.bound();
         }
+    }
+
+    private static long ifLarge(long holdingBytes) {
+        return holdingBytes > SMALL_BYTES_MAX ? holdingBytes : 0;
+    }
+
+    /** A small request can have a large answer, so answers that nobody reads stop these too. */
+    private boolean fitsAsSmall(long holdingBytes) {
+        long large = largeBytes.get();
+        long used = usedBytes.get();
+        return holdingBytes <= SMALL_BYTES_MAX
+                && used - Math.max(large, largeBytes.get()) <= shares.bound() / SMALL_PART
+                && used <= shares.bound() + shares.bound() / 2;
     }
 
     synchronized Part of(long account) {

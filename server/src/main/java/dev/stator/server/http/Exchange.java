@@ -2,11 +2,13 @@ package dev.stator.server.http;
 
 import dev.stator.core.admission.WaitingRequests;
 import dev.stator.core.metering.RequestOutcome;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
 import dev.stator.server.audit.AuditLog;
 import dev.stator.server.audit.AuditedCall;
 import dev.stator.server.availability.LoopCounts;
@@ -20,12 +22,13 @@ import io.netty.util.AsciiString;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One request of a connection and its response. Created and completed by the event loop; only
- * {@link #answer} and {@link #fail} may be called by other threads. {@link LargeAnswers} also reads
+ * {@link #answer} and {@link #fail} may be called by other threads. {@link LargeBodies} also reads
  * it.
  */
 final class Exchange extends AuditedRequest {
@@ -344,8 +347,30 @@ final class Exchange extends AuditedRequest {
         return contentType;
     }
 
+    /**
+     * The request may be given up while it waits for the parser, as while it waits for its turn.
+     */
+    void parseApart(Supplier<ApiRequest> parser, Consumer<ApiRequest> taker) {
+        connection.parseApart(
+                this,
+                () -> {
+                    refuseIfLate();
+                    return parser.get();
+                },
+                read -> {
+                    refuseIfLate();
+                    taker.accept(read);
+                });
+    }
+
+    private void refuseIfLate() {
+        if (isGivenUp() || System.nanoTime() - receivedAtNanos() > WaitingRequests.WAIT_NANOS_MAX) {
+            throw new ApiException(Overload.ROUTER.error());
+        }
+    }
+
     void answer(ApiResponse answer) {
-        if (LargeAnswers.isLarge(answer)) {
+        if (LargeBodies.isLarge(answer)) {
             connection.writeApart(this, answer);
         } else {
             answerInLoop(answer);

@@ -2,6 +2,7 @@ package dev.stator.server.http;
 
 import dev.stator.core.admission.RequestKind;
 import dev.stator.core.metering.RequestOutcome;
+import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Overload;
@@ -33,7 +34,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,8 +85,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** A part is being looked at, and the next one must wait for that. */
     private boolean taking;
 
-    /** The request in the assembly, while it waits for its turn. Further parts wait with it. */
+    /**
+     * The request in the assembly, while it waits for its turn or is parsed apart. Further parts
+     * wait with it.
+     */
     private @Nullable Exchange awaitingTurn;
+
+    /** Another thread reads the body in the assembly, so it must not be freed. */
+    private boolean isParsing;
 
     /** The client waits to be told to send the body, and earlier requests are answered first. */
     private boolean continueWanted;
@@ -200,7 +210,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
             exchange.discard();
         }
         pending.clear();
-        assembly.clear();
+        clearUnlessParsing();
         ctx.fireChannelInactive();
     }
 
@@ -310,12 +320,51 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
             } else {
                 begin(exchange, request);
             }
-            awaitingTurn = null;
-            updateReading();
-            takeParts();
-            if (inputEnded) {
-                endInput();
+            if (!isParsing) {
+                goOn();
             }
+        } catch (RuntimeException bug) {
+            fail(bug);
+        }
+    }
+
+    private void goOn() {
+        awaitingTurn = null;
+        updateReading();
+        takeParts();
+        if (inputEnded) {
+            endInput();
+        }
+    }
+
+    private void clearUnlessParsing() {
+        if (!isParsing) {
+            assembly.clear();
+        }
+    }
+
+    /**
+     * Has another thread parse the request that is being begun. The event loop takes the result.
+     */
+    void parseApart(Exchange exchange, Supplier<ApiRequest> parser, Consumer<ApiRequest> taker) {
+        isParsing = true;
+        awaitingTurn = exchange;
+        var _ =
+                CompletableFuture.supplyAsync(parser, server.largeBodies().parsers())
+                        .thenAcceptAsync(taker, loop::afterSockets)
+                        .whenCompleteAsync(
+                                (_, failure) -> endParsing(exchange, failure), this::toLoop);
+    }
+
+    private void endParsing(Exchange exchange, @Nullable Throwable failure) {
+        try {
+            isParsing = false;
+            isAbandoned |= exchange.isGivenUp();
+            if (failure != null) {
+                ApiFrontDoor.fail(exchange, Objects.requireNonNull(failure.getCause()));
+            }
+            assembly.clear();
+            goOn();
         } catch (RuntimeException bug) {
             fail(bug);
         }
@@ -333,7 +382,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 exchange.fail(refusal.error());
             }
         } finally {
-            assembly.clear();
+            clearUnlessParsing();
         }
         loop.turns().see(sender, exchange.receivedAtNanos());
         updateReading();
@@ -423,12 +472,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     /** By any thread. The exchange is claimed only once its answer is written. */
     void writeApart(Exchange exchange, ApiResponse answer) {
-        server.largeAnswers().execute(() -> writeLarge(exchange, answer));
+        server.largeBodies().write(() -> writeLarge(exchange, answer));
     }
 
     private void writeLarge(Exchange exchange, ApiResponse answer) {
         if (exchange.isOver() || exchange.isGivenUp()) {
             exchange.fail(Overload.ROUTER.error());
+            return;
+        }
+        if (!exchange.reservation().tryTake(0)) {
+            // Answers take their memory in any case, and the earlier ones have overdrawn it.
+            exchange.fail(Overload.MEMORY.error());
             return;
         }
         try {

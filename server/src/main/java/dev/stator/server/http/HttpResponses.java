@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Makes responses. Used by event loops and by {@link LargeAnswers}. */
+/** Makes responses. Used by event loops and by {@link LargeBodies}. */
 final class HttpResponses {
     static final ApiError INTERNAL_ERROR =
             new ApiError.InternalServerError("Internal server error");
@@ -74,6 +74,15 @@ final class HttpResponses {
                     exchange.requestId(), LinkCodec.encode(((PeerResponse) answer).answer()));
         }
         ByteBuf body = roomFor(INITIAL_BYTES, allocator);
+        if (LargeBodies.isLarge(answer)) {
+            // It grows by pieces. A buffer that grows by copying takes twice its size meanwhile.
+            int head = body.writerIndex();
+            body =
+                    allocator
+                            .compositeBuffer(Integer.MAX_VALUE)
+                            .addComponent(body.setIndex(0, body.capacity()))
+                            .setIndex(head, head);
+        }
         try {
             json.write(answer, new ByteBufOutputStream(body));
             HttpResponseStatus status =

@@ -102,7 +102,7 @@ public final class HttpServer implements AutoCloseable {
                                 new ExplainingCall.Door(json, verifier, config.sessions(), handler),
                                 config),
                         responses,
-                        new LargeAnswers(),
+                        new LargeBodies(),
                         new BufferBudget(config.limits().bufferedBytes()),
                         new OpenConnections(config.limits().connections()));
         MultiThreadIoEventLoopGroup group =
@@ -275,5 +275,9 @@ public final class HttpServer implements AutoCloseable {
 
     private static void end(MultiThreadIoEventLoopGroup threads) {
         threads.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    LargeBodies largeBodies() {
+        return context.largeBodies();
     }
 }

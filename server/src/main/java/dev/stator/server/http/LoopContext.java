@@ -54,6 +54,11 @@ final class LoopContext {
         return eventLoop;
     }
 
+    /** Runs a task once the loop has read its sockets. Any thread may call it. */
+    void afterSockets(Runnable task) {
+        var _ = eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
     AccountTurns turns() {
         return turns;
     }

@@ -74,7 +74,8 @@ final class RequestAssembly {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
         if (refusal == null
-                && ((othersWait && budget.isTight(receivedBytes)) || !budget.tryTake(bytes))) {
+                && ((othersWait && budget.isTight(receivedBytes))
+                        || !budget.tryTake(budgetedBytes, bytes))) {
             drop(Overload.MEMORY);
         }
         if (refusal != null) {

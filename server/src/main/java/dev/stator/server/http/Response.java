@@ -4,6 +4,7 @@ import static dev.stator.server.http.ResponseHead.ascii;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
@@ -110,7 +111,11 @@ final class Response {
 
     private long checksum() {
         CRC32 crc = new CRC32();
-        if (body.isReadable()) {
+        if (body.nioBufferCount() > 1) {
+            for (ByteBuffer piece : body.nioBuffers()) {
+                crc.update(piece);
+            }
+        } else if (body.isReadable()) {
             crc.update(body.nioBuffer());
         }
         return crc.getValue();

@@ -15,6 +15,6 @@ record ServerContext(
         Optional<TlsIdentity> tls,
         ApiFrontDoor frontDoor,
         HttpResponses responses,
-        LargeAnswers largeAnswers,
+        LargeBodies largeBodies,
         BufferBudget budget,
         OpenConnections openConnections) {}

@@ -169,7 +169,8 @@ class HostileClientsTest {
             try (RawClient client = new RawClient(server)) {
                 for (int i = 0; i < 2; i++) { // The connection stays open.
                     Response refused =
-                            client.exchange(RawClient.post("ListTables", 200) + " ".repeat(200));
+                            client.exchange(
+                                    RawClient.post("ListTables", 70_000) + " ".repeat(70_000));
                     assertThat(refused.status()).isEqualTo(503);
                     assertThat(refused.text())
                             .contains("ServiceUnavailableException", "Nothing was done");
@@ -198,7 +199,10 @@ class HostileClientsTest {
             }
             await().until(() -> server.bufferedBytes() >= 999_900);
 
-            String body = "{" + " ".repeat(5_000) + "}";
+            assertThat(good.exchange(ofAccount(1, RawClient.listTables("abc"))).status())
+                    .as("a small request")
+                    .isEqualTo(200);
+            String body = "{" + " ".repeat(40_000) + "}";
             String request = RawClient.post("ListTables", body.length()) + body;
             assertThat(good.exchange(request).status()).isEqualTo(200);
             assertThat(good.exchange(ofAccount(1, request)).status()).isEqualTo(503);

@@ -3,12 +3,17 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.SearchVectorsResponse;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.io.IOException;
+import java.net.Socket;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -126,5 +131,77 @@ class RequestMemoryTest {
         RawClient.Response response = client.read();
         response.assertChecksum();
         assertThat(response.text()).isEqualTo("{\"SearchResults\":[{\"Item\":{},\"Score\":1.0}]}");
+    }
+
+    private static String largeSearch(String topK) {
+        String body =
+                "{\"TableName\":\"abc\",\"IndexName\":\"abc\",\"SearchVector\":["
+                        + "{\"N\":\"0.123456789\"},".repeat(4_095)
+                        + "{\"N\":\"1\"}],\"TopK\":"
+                        + topK
+                        + "}";
+        return RawClient.post("SearchVectors", body.length()) + body;
+    }
+
+    @Test
+    void largeRequestsAreParsedApartAndBegunInTheirOrder() throws Exception {
+        client.send(largeSearch("1") + largeSearch("0") + RawClient.listTables("abc"));
+
+        ApiCall search = next();
+        assertThat(search.request().operation()).isEqualTo(Operation.SEARCH_VECTORS);
+        next().fail(ENDED);
+        search.fail(ENDED);
+        assertThat(client.read().status()).isEqualTo(500);
+        assertThat(client.read().text()).contains("ValidationException", "TopK");
+        assertThat(client.read().status()).isEqualTo(500);
+    }
+
+    @Test
+    void aClientThatLeavesWhileItsRequestWaitsForAParserLeavesNothingBehind() throws Exception {
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+            server.largeBodies().parsers().execute(goOn::join);
+        }
+        try (Socket gone = new Socket(server.address().getAddress(), server.address().getPort())) {
+            gone.setSoLinger(true, 0);
+            gone.getOutputStream().write(ResponseHead.ascii(largeSearch("1")));
+            await().until(() ->
+                    server.bufferedBytes() >= largeSearch("1").split("\r\n\r\n", 2)[1].length());
+            client.send(RawClient.listTables("abc"));
+            ApiCall small = next();
+            assertThat(small.request().operation()).isEqualTo(Operation.LIST_TABLES);
+            small.fail(ENDED);
+        }
+        await().until(() -> server.openConnections() == 1);
+        assertThat(server.bufferedBytes()).isGreaterThan(80_000);
+        goOn.complete(null);
+
+        await().until(() -> server.bufferedBytes() == 0);
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void noSearchResultIsWrittenWhileUnreadOnesOverdrawTheBudget() throws Exception {
+        Item item = Item.of(Map.of("s", new AttributeValue.S("x".repeat(400_000))));
+        var large =
+                new SearchVectorsResponse(
+                        Collections.nCopies(3, new SearchVectorsResponse.Result(item, 1)),
+                        "v",
+                        List.of(),
+                        1_200_000,
+                        OptionalLong.empty());
+        client.send(RawClient.listTables("abc").repeat(2));
+        ApiCall first = next();
+        ApiCall second = next();
+        assertThat(first.reserve(100_000)).isTrue();
+
+        second.answer(large);
+        await().until(() -> server.bufferedBytes() > 1_200_000);
+        first.answer(large);
+
+        assertThat(client.read().status()).isEqualTo(503);
+        RawClient.Response written = client.read();
+        written.assertChecksum();
+        assertThat(written.text()).hasSizeGreaterThan(1_200_000).endsWith("1.0}]}");
     }
 }
