@@ -124,11 +124,16 @@ class MemoryBudgetTest {
 
     private static String heapFlags(Map<String, String> environment, String arguments)
             throws IOException {
+        return launcherSets("$heap", environment, arguments);
+    }
+
+    private static String launcherSets(
+            String variable, Map<String, String> environment, String arguments) throws IOException {
         ProcessBuilder shell =
                 new ProcessBuilder(
                         "/bin/sh",
                         "-euc",
-                        ". ../bin/programs; flags_of server " + arguments + "; echo $heap");
+                        ". ../bin/programs; flags_of server " + arguments + "; echo " + variable);
         shell.environment().clear();
         shell.environment().putAll(environment);
         byte[] said = shell.redirectErrorStream(true).start().getInputStream().readAllBytes();
@@ -167,5 +172,13 @@ class MemoryBudgetTest {
         assertThat(heapFlags(Map.of(), "start --port 0 --in-memory")).isEmpty();
         assertThat(heapFlags(Map.of(), "start --config " + file)).isEmpty();
         assertThat(heapFlags(Map.of(), "start --config " + file + " --data-dir d")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"384m,mmap_threshold", "768m,hugetlb", "'',hugetlb"})
+    void onlyInASmallBudgetTheAllocatorReturnsLargeBlocksAtOnce(String setting, String tunable)
+            throws IOException {
+        assertThat(launcherSets("$GLIBC_TUNABLES", Map.of("STATOR_MEMORY", setting), "node"))
+                .contains(tunable);
     }
 }
