@@ -343,6 +343,7 @@ interface Archive extends Partial<ArchiveEpoch>, Partial<ArchivistStatus>, Parti
   Tables: Array<ArchivedTable>;
   Nodes: Array<SpoolingNode>;
   Findings: Array<ArchiveFinding>;
+  LastTable?: number;
 }
 
 interface ArchiveEpoch {

@@ -48,6 +48,8 @@ const LOSS_COLUMNS = [
 
 const NO_ARCHIVE = "The cluster has no archive: nothing can be backed up or restored. Set the key 'archive'.";
 
+const FIRST_TABLES = "The lag and the list are those of the oldest tables. 'stator admin archive' shows all.";
+
 const REACH =
   "These times are for 'stator admin restore'. A table's own recovery window begins when you turn recovery on.";
 
@@ -75,6 +77,7 @@ export default function ArchivePage() {
       : [
           losses,
           answer.Error && notice(visible(answer.Error, 1000), 'bad'),
+          answer.LastTable !== undefined && notice(FIRST_TABLES, 'warn'),
           html`<div class="figures">
             ${figure('Status', STATES[answer.State], answer.Published && `Last updated ${time(answer.Published)}`)}
             ${figure('Size', bytes(answer.StoredBytes), counted(answer.Layers ?? 0, 'file'))}

@@ -221,7 +221,9 @@ public sealed interface AdminResponse {
         }
     }
 
-    @Tag(value = 25, since = FeatureLevel.ARCHIVE)
+    @Tag(
+            value = {25, 171},
+            since = FeatureLevel.ARCHIVE)
     record Archive(ArchiveListing archive) implements AdminResponse {}
 
     @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)

@@ -32,7 +32,7 @@ public record ArchiveAssignment(
         List<Need> needs) {
     public ArchiveAssignment {
         vouched = List.copyOf(vouched);
-        tables = List.copyOf(tables);
+        tables = AssignedTables.of(tables);
         pins = List.copyOf(pins);
         needs = List.copyOf(needs);
         acceptedLosses = List.copyOf(acceptedLosses);

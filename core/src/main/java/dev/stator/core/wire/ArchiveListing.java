@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Tail;
 import dev.stator.model.table.TableId;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param nowMillis the clock of that node
  * @param status empty until the archivist has told one; its windows are in {@code tables}
  * @param isChecking whether a check of all objects was asked for and has not ended
+ * @param lastTable the id after which the next page of tables begins; empty on the last one
  */
 public record ArchiveListing(
         String location,
@@ -19,7 +21,9 @@ public record ArchiveListing(
         Optional<ArchiveStatus> status,
         boolean isChecking,
         List<Table> tables,
-        List<Node> nodes) {
+        List<Node> nodes,
+        @Tail(since = FeatureLevel.LARGE_ARCHIVES) Optional<Long> lastTable) {
+    public static final int TABLES_MAX = 2_000;
 
     public ArchiveListing {
         tables = List.copyOf(tables);

@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * @param epoch the epoch that readers of the archive use, or zero while none is confirmed
  * @param spoolsAll whether every table is archived, whatever {@code tables} says
- * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}
+ * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}.
+ *     See {@link #TABLES_MAX}
  * @param bases the bases that this node is to take; one that is no longer named may be given up
  * @param demand each change to a value other than zero asks the node's leaders for marks, and the
  *     node for an upload, at once
@@ -29,6 +30,9 @@ public record ArchiveOrders(
     /** How many bases one node is asked for at a time. */
     public static final int BASES_MAX = 64;
 
+    /** Where all tables are archived, orders name only so many, the newest. */
+    public static final int TABLES_MAX = 128;
+
     public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
 
     public ArchiveOrders {
@@ -39,6 +43,11 @@ public record ArchiveOrders(
     public ArchiveOrders(
             long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
         this(epoch, spoolsAll, tables, bases, demand, Optional.empty());
+    }
+
+    /** Returns whether a table is too old to be named, even if it is archived. */
+    public boolean omits(TableId table) {
+        return spoolsAll && tables.size() == TABLES_MAX && table.compareTo(tables.getFirst()) < 0;
     }
 
     /** How far a published manifest of the epoch has the logs of some groups. */

@@ -15,7 +15,8 @@ import java.util.List;
  *     uploads, or zero
  * @param basesUnderWay the groups whose ordered base is not uploaded to its end yet
  * @param doubts what the node's scrub asks of the archive
- * @param heldGroups the groups of which the node holds entries back
+ * @param heldGroups the groups of which the node holds entries back; beyond {@link #HELD_MAX} they
+ *     take turns
  */
 public record ArchiveReport(
         List<Uploaded> uploads,
@@ -26,6 +27,8 @@ public record ArchiveReport(
         @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
     /** How many runs a report names at most. */
     public static final int RUNS_MAX = 64;
+
+    public static final int HELD_MAX = 512;
 
     public static final ArchiveReport NONE =
             new ArchiveReport(List.of(), 0, List.of(), Spool.EMPTY, Doubts.NONE);

@@ -6,6 +6,8 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +21,7 @@ import java.util.Optional;
  *     empty if all is well
  * @param windows one for each table that has a restorable moment, in the order of the tables
  * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
- * @param wantedBases the groups that have no whole chain
+ * @param wantedBases the groups that have no whole chain, in order
  * @param moments is not sent to other nodes
  */
 public record ArchiveStatus(
@@ -34,6 +36,9 @@ public record ArchiveStatus(
         Check check,
         ArchivedMoments moments) {
     public static final int FINDINGS_MAX = 100;
+
+    /** Operators are told of so many wanted bases at most. */
+    private static final int LISTED_BASES_MAX = 10_000;
 
     public ArchiveStatus(
             long epoch,
@@ -79,7 +84,16 @@ public record ArchiveStatus(
     }
 
     public Optional<Window> windowOf(TableId table) {
-        return windows.stream().filter(window -> window.table().equals(table)).findFirst();
+        int index =
+                Collections.binarySearch(
+                        windows,
+                        new Window(table, 0, 0, List.of()),
+                        Comparator.comparing(Window::table));
+        return index < 0 ? Optional.empty() : Optional.of(windows.get(index));
+    }
+
+    public boolean wantsBase(GroupId group) {
+        return Collections.binarySearch(wantedBases, group) >= 0;
     }
 
     /** Returns this status with one more finding, as its first. */
@@ -104,7 +118,15 @@ public record ArchiveStatus(
 
     public ArchiveStatus withoutWindows(String error) {
         return new ArchiveStatus(
-                epoch, token, state, error, manifest, List.of(), findings, wantedBases, check);
+                epoch,
+                token,
+                state,
+                error,
+                manifest,
+                List.of(),
+                findings,
+                wantedBases.subList(0, Math.min(wantedBases.size(), LISTED_BASES_MAX)),
+                check);
     }
 
     /** Where the archivist stands with its epoch. */

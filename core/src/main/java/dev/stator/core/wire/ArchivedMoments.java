@@ -21,6 +21,7 @@ import java.util.Set;
  * @param clockGaps the moments that are refused because of wrong clocks
  * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries,
  *     or {@link ArchiveOrders.Reached#HOLE}
+ * @param writesDigest changes with the highest timestamp of any table but the system group's
  */
 public record ArchivedMoments(
         Set<Pin> wholePins,
@@ -31,11 +32,12 @@ public record ArchivedMoments(
         Map<Pin, String> lostPins,
         long retentionMicros,
         Map<TableId, List<ArchiveStatus.Gap>> clockGaps,
-        Map<GroupId, Long> reachedLsns) {
+        Map<GroupId, Long> reachedLsns,
+        long writesDigest) {
     public static final ArchivedMoments NONE =
             new ArchivedMoments(
-                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of(),
-                    Map.of());
+                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of(), Map.of(),
+                    0);
 
     /** The cause of the clock gaps. */
     public static final String WRONG_CLOCK =

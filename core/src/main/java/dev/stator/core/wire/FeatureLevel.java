@@ -128,6 +128,9 @@ public final class FeatureLevel {
     /** Canaries have a table, and nodes tell them where they listen. */
     public static final int CANARIES = 9;
 
+    /** The orders of a spool name only the newest tables, and the archive is listed in pages. */
+    public static final int LARGE_ARCHIVES = 10;
+
     /** Manifests have version 2. They and the parts of the system group are stored twice. */
     public static final int MANIFESTS_2 = 10;
 

@@ -79,7 +79,8 @@ public final class Described {
                     request(
                             ForwardedRead.class,
                             ArchiveCall.DescribeArchive.class,
-                            "checksObjects=checkObjects"),
+                            "checksObjects=checkObjects",
+                            "afterTable=startAfter"),
                     request(
                             ForwardedRead.class,
                             GroupCall.DescribeHeat.class,
@@ -192,7 +193,9 @@ public final class Described {
             List<String> names = List.of(member.split("=", -1));
             try {
                 Object value = record.getClass().getMethod(names.getLast()).invoke(record);
-                text.add(names.getFirst() + "=" + text(value));
+                if (!isUnsaid(names.getFirst(), value)) {
+                    text.add(names.getFirst() + "=" + text(value));
+                }
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + member, e);
             }
@@ -244,7 +247,16 @@ public final class Described {
                         && Objects.equals(value, 0))
                 || (name.equals("insights") && Map.of().equals(value))
                 || (List.of("indexUnits", "heldGroups").contains(name) && List.of().equals(value))
-                || (List.of("usage", "tableKeyId", "folded", "write", "vector", "search", "ranking")
+                || (List.of(
+                                        "usage",
+                                        "tableKeyId",
+                                        "folded",
+                                        "write",
+                                        "vector",
+                                        "search",
+                                        "ranking",
+                                        "afterTable",
+                                        "lastTable")
                                 .contains(name)
                         && Optional.empty().equals(value));
     }

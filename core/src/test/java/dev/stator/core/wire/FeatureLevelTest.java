@@ -68,6 +68,9 @@ class FeatureLevelTest {
         if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {
             return FeatureLevel.HELD_COPIES;
         }
+        if (Stream.of("afterTable=", "lastTable=").anyMatch(text::contains)) {
+            return FeatureLevel.LARGE_ARCHIVES;
+        }
         if (text.contains("Content.LACKS_RECORDS")) {
             return FeatureLevel.HEALED_STREAMS;
         }

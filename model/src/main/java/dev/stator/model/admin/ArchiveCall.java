@@ -3,6 +3,7 @@ package dev.stator.model.admin;
 import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
 import dev.stator.generator.Tag;
+import dev.stator.generator.Tail;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,15 +12,24 @@ import java.util.Optional;
 public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     /**
      * @param checkObjects whether the archivist is to check all objects now
+     * @param startAfter the {@code lastTable} of the page before
      */
-    @Tag(value = 32, since = 9)
-    record DescribeArchive(@Default("false") boolean checkObjects)
-            implements ArchiveCall<Archive>, ForwardedCall {}
+    @Tag(
+            value = {32, 171},
+            since = 9)
+    record DescribeArchive(
+            @Default("false") boolean checkObjects, @Tail(since = 10) Optional<Long> startAfter)
+            implements ArchiveCall<Archive>, ForwardedCall {
+        public DescribeArchive(boolean checkObjects) {
+            this(checkObjects, Optional.empty());
+        }
+    }
 
     /**
      * @param now on the archivist's clock
      * @param archivist empty until it has reported
      * @param losses earlier releases do not look for them
+     * @param lastTable where the next page of tables begins; empty on the last one
      */
     record Archive(
             ArchiveState state,
@@ -31,7 +41,24 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
             List<ArchivedTable> tables,
             List<SpoolingNode> nodes,
             List<ArchiveFinding> findings,
-            @Inline Optional<Losses> losses) {
+            @Inline Optional<Losses> losses,
+            Optional<Long> lastTable) {
+        /** Returns this page with the tables of all pages. */
+        public Archive with(List<ArchivedTable> all) {
+            return new Archive(
+                    state,
+                    location,
+                    now,
+                    epoch,
+                    archivist,
+                    checking,
+                    all,
+                    nodes,
+                    findings,
+                    losses,
+                    Optional.empty());
+        }
+
         /** Returns why the archivist fails. */
         public Optional<String> error() {
             return archivist.flatMap(ArchivistStatus::error);

@@ -1,5 +1,6 @@
 package dev.stator.server.archive;
 
+import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
@@ -8,6 +9,7 @@ import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Lets a node create objects only once its keys have opened its cluster's manifests. With a wrong
@@ -50,7 +52,7 @@ final class KeyCheckedObjectStore implements ObjectStore {
             }
             Epoch epoch = new Epoch(store, seal, cluster, HexFormat.fromHexDigitsToLong(digits));
             try {
-                var _ = new Manifests(epoch).latestAbove(0);
+                var _ = new Manifests(epoch).latestAbove(0, Optional.of(TableId.NONE));
             } catch (DamagedObjectException _) {
                 // The archivist reports that. It says nothing about the keys.
             }

@@ -75,10 +75,8 @@ public final class ArchiveChecker {
                 status.epoch());
     }
 
-    private ArchiveReader reader(ArchiveStatus status) throws IOException {
-        ArchiveReader reader = new ArchiveReader(epochOf(status), READER_BYTES);
-        reader.refresh();
-        return reader;
+    private ArchiveReader reader(ArchiveStatus status) {
+        return new ArchiveReader(epochOf(status), READER_BYTES);
     }
 
     /** Reads a table at a moment, for the checker of restores to judge. */
@@ -136,6 +134,7 @@ public final class ArchiveChecker {
                 continue;
             }
             long lsn = position.get().appliedLsn();
+            reader.refresh(new TableId(leader.get().origin().tableId()));
             Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(group);
             if (lsns.filter(has -> has.lowest() <= lsn && lsn <= has.reached()).isEmpty()) {
                 return Optional.of("is at LSN %d, and the archive has %s".formatted(lsn, lsns));

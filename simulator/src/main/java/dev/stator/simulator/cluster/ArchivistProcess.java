@@ -47,7 +47,8 @@ final class ArchivistProcess {
                 keeping.periodMicros(),
                 keeping.periodMicros(),
                 GRACE_MICROS,
-                ArchivistOptions.of(MEMORY_BYTES).slackMicros());
+                ArchivistOptions.of(MEMORY_BYTES).slackMicros(),
+                keeping.sectionGroups());
     }
 
     void start() {

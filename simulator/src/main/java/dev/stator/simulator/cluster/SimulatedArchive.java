@@ -1,6 +1,7 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.generator.Withers;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -27,18 +28,20 @@ public record SimulatedArchive(
      *
      * @param sizeBoundBytes zero for no bound
      * @param periodMicros between two checks of all objects, and two merges of all layers
+     * @param sectionGroups a manifest with more groups is large
      */
-    public record Keeping(String place, long sizeBoundBytes, long periodMicros) {
+    public record Keeping(String place, long sizeBoundBytes, long periodMicros, int sectionGroups) {
         /** A history has several checks and merges. */
         public static final Keeping USUAL =
-                new Keeping("simulated", 0, TimeUnit.SECONDS.toMicros(15));
+                new Keeping(
+                        "simulated", 0, TimeUnit.SECONDS.toMicros(15), Manifests.SECTION_GROUPS);
 
         public Keeping at(String other) {
-            return new Keeping(other, sizeBoundBytes, periodMicros);
+            return new Keeping(other, sizeBoundBytes, periodMicros, sectionGroups);
         }
 
         public Keeping within(long bytes) {
-            return new Keeping(place, bytes, periodMicros);
+            return new Keeping(place, bytes, periodMicros, sectionGroups);
         }
     }
 

@@ -60,7 +60,8 @@ public final class WrongArchives {
                         hidesBackups ? Map.of() : right.lostPins(),
                         right.retentionMicros(),
                         right.clockGaps(),
-                        right.reachedLsns());
+                        right.reachedLsns(),
+                        right.writesDigest());
         return new ArchiveStatus(
                 status.epoch(),
                 status.token(),

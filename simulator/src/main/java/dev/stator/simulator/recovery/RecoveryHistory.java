@@ -132,6 +132,8 @@ public final class RecoveryHistory {
         byte[] secret = new byte[ArchiveKey.BYTES];
         random.nextBytes(secret);
         SimulatedArchive.Keeping usual = SimulatedArchive.Keeping.USUAL;
+        // In a third of the histories, manifests have sections and pauses.
+        int sectionGroups = secret[0] % 3 == 0 ? 2 : usual.sectionGroups();
         return new SimulatedArchive(
                 new SimulatedObjectStore(simulation),
                 new UUID(random.nextLong(), random.nextLong()),
@@ -142,10 +144,11 @@ public final class RecoveryHistory {
                 1_000 + random.nextLong(2_000),
                 random.nextInt(3) * 500L,
                 random.nextBoolean() ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4,
-                random.nextBoolean()
-                        ? usual
-                        : new SimulatedArchive.Keeping(
-                                usual.place(), 0, TimeUnit.DAYS.toMicros(1)));
+                new SimulatedArchive.Keeping(
+                        usual.place(),
+                        0,
+                        random.nextBoolean() ? usual.periodMicros() : TimeUnit.DAYS.toMicros(1),
+                        sectionGroups));
     }
 
     /** Reports failures of the code. Other histories check the replicas. */

@@ -3,6 +3,7 @@ package dev.stator.tools.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.GroupCall.Group;
@@ -112,6 +113,21 @@ public record AdminClient(WaitingClient client) {
         list(ListPartitions::new, Partitions::lastGroup, pages);
     }
 
+    /** Returns the archive with the tables of all pages. */
+    public Answered<ArchiveCall.Archive> archive() throws IOException, InterruptedException {
+        Answered<ArchiveCall.Archive> first = call(new DescribeArchive(false));
+        ArchiveCall.Archive page = first.answer();
+        if (page.lastTable().isEmpty()) {
+            return first;
+        }
+        List<ArchiveCall.ArchivedTable> all = new ArrayList<>(page.tables());
+        while (page.lastTable().isPresent()) {
+            page = ask(new DescribeArchive(false, page.lastTable()));
+            all.addAll(page.tables());
+        }
+        return new Answered<>(page.with(all), OperatorCallJson.write(page.with(all)).written());
+    }
+
     /** Returns the global tables of all pages. */
     public List<ReplicatedTable> globalTables() throws IOException, InterruptedException {
         List<ReplicatedTable> all = new ArrayList<>();
@@ -190,7 +206,7 @@ public record AdminClient(WaitingClient client) {
             }
             try {
                 if (judgesArchive) {
-                    health.addArchive(ask(new DescribeArchive(false)));
+                    health.addArchive(archive().answer());
                 }
             } catch (UnsupportedCallException e) {
                 // A cluster of an earlier version has no archive.

@@ -1,6 +1,5 @@
 package dev.stator.tools.cli;
 
-import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.admin.JobCall.ListJobs;
@@ -30,7 +29,7 @@ final class ArchiveQuestions {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            return print(client.call(new DescribeArchive(false)), asJson, ArchiveTable::of);
+            return print(client.archive(), asJson, ArchiveTable::of);
         }
     }
 

@@ -340,7 +340,8 @@ public final class ArchiveAdmin {
                         checkObjects();
                     }
                     return new AdminResponse.Archive(
-                            control.map(ArchiveControl::list).orElseGet(this::listNone));
+                            control.map(present -> present.list(request.startAfter()))
+                                    .orElseGet(this::listNone));
                 },
                 reply);
     }
@@ -353,7 +354,8 @@ public final class ArchiveAdmin {
                 Optional.empty(),
                 false,
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** Stops the archivist, because the tenure ends. */

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -223,7 +222,7 @@ final class ArchiveControl {
                         new ArchiveOrders(
                                 confirmedEpoch,
                                 port.archivesAll(),
-                                tables.ids(),
+                                tables.ids(context.records().level()),
                                 bases.of(node.node()),
                                 demands.demand(),
                                 foldedFor(node)));
@@ -342,13 +341,17 @@ final class ArchiveControl {
         }
     }
 
-    ArchiveListing list() {
+    ArchiveListing list(Optional<Long> startAfter) {
         EpochRecord record = epoch.record();
         Optional<ArchiveStatus> status = status();
-        Map<TableId, Window> windows = new TreeMap<>();
-        confirmed().stream()
-                .flatMap(told -> told.windows().stream())
-                .forEach(window -> windows.put(window.table(), window));
+        Optional<ArchiveStatus> confirmed = confirmed();
+        List<ArchiveAssignment.Table> rest =
+                startAfter.map(TableId::new).map(tables.all()::after).orElse(tables.all());
+        boolean hasMore =
+                context.records().level() >= FeatureLevel.LARGE_ARCHIVES
+                        && rest.size() > ArchiveListing.TABLES_MAX;
+        List<ArchiveAssignment.Table> page =
+                hasMore ? rest.subList(0, ArchiveListing.TABLES_MAX) : rest;
         long checkServed = status.map(told -> told.check().demandServed()).orElse(0L);
         return new ArchiveListing(
                 port.location(),
@@ -362,13 +365,14 @@ final class ArchiveControl {
                         && ((record.exists() && checkServed != checkDemand)
                                 || others.awaited()
                                         .anyMatch(check -> check.demandServed() != checkDemand)),
-                tables.all().stream().map(table -> list(table, windows.get(table.id()))).toList(),
+                page.stream().map(table -> list(table, confirmed)).toList(),
                 poll.storageNodes().stream()
                         .map(node ->
                                 new ArchiveListing.Node(
                                         node.name(),
                                         reportOf(node.node()).map(ArchiveReport::spool)))
-                        .toList());
+                        .toList(),
+                hasMore ? Optional.of(page.getLast().id().value()) : Optional.empty());
     }
 
     /** Returns the status without windows, and with the error of another epoch's store. */
@@ -382,7 +386,8 @@ final class ArchiveControl {
                         .orElse(""));
     }
 
-    private ArchiveListing.Table list(ArchiveAssignment.Table table, @Nullable Window window) {
+    private ArchiveListing.Table list(
+            ArchiveAssignment.Table table, Optional<ArchiveStatus> status) {
         Optional<TableDescriptor> described =
                 context.tables().find(table.id()).map(TableRecord::table);
         long createdMillis = described.map(known -> known.identity().createdAtMillis()).orElse(0L);
@@ -397,7 +402,7 @@ final class ArchiveControl {
                 described.map(TableDescriptor::accountId).orElse(""),
                 described.map(TableDescriptor::name).orElse(""),
                 table.retentionMillis(),
-                Optional.ofNullable(window)
+                status.flatMap(told -> told.windowOf(table.id()))
                         .flatMap(present -> restorable(table.id(), Optional.of(present)))
                         .filter(known ->
                                 described.filter(TableDescriptor::isBeingFilled).isEmpty()

@@ -5,6 +5,9 @@ import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Table;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.AssignedTables;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
@@ -42,7 +45,7 @@ final class ArchivedTables {
 
     private final TableRecords records;
     private final boolean archivesAll;
-    private final NavigableMap<TableId, Table> byId = new TreeMap<>();
+    private AssignedTables all = AssignedTables.of(List.of(SYSTEM));
 
     /** The moments that running restores read, by their targets. */
     private final NavigableMap<TableId, Pin> pins = new TreeMap<>();
@@ -55,7 +58,7 @@ final class ArchivedTables {
     private Set<TableId> heldTables = Set.of();
     private @Nullable List<Pin> allPins;
 
-    private @Nullable List<Table> all;
+    private @Nullable List<TableId> ids;
 
     ArchivedTables(TableRecords records, boolean archivesAll) {
         this.records = records;
@@ -95,7 +98,7 @@ final class ArchivedTables {
                         .map(Pin::table)
                         .collect(Collectors.toCollection(TreeSet::new));
         concerned.addAll(heldTables);
-        all = null;
+        ids = null;
         allPins = null;
         boolean hasBegun = false;
         for (TableId table : concerned) {
@@ -130,12 +133,14 @@ final class ArchivedTables {
                 record.table().partitions().stream()
                         .map(each -> new Partition(new GroupId(each.groupId()), each.range()))
                         .toList();
-        all = null;
         long createdMillis = record.table().identity().createdAtMillis();
-        return byId.put(
+        boolean isNew = all.find(record.id()) == null;
+        all =
+                all.with(
                         record.id(),
-                        new Table(record.id(), createdMillis, retentionMillis, partitions))
-                == null;
+                        new Table(record.id(), createdMillis, retentionMillis, partitions));
+        ids = null;
+        return isNew;
     }
 
     private boolean isPinned(TableId table) {
@@ -144,18 +149,17 @@ final class ArchivedTables {
     }
 
     private void forget(TableId table) {
-        if (byId.remove(table) != null) {
-            all = null;
-        }
+        all = all.with(table, null);
+        ids = null;
     }
 
     /** The system group stays archived for the records of the backups of deleted tables. */
     boolean isEmpty() {
-        return !archivesAll && byId.isEmpty() && heldTables.isEmpty();
+        return !archivesAll && all.size() == 1 && heldTables.isEmpty();
     }
 
     boolean contains(TableId table) {
-        return table.equals(TableId.NONE) ? !isEmpty() : byId.containsKey(table);
+        return all().find(table) != null;
     }
 
     /** No restore uses these tables. A restored table has a new stream, and so no mappings. */
@@ -178,15 +182,8 @@ final class ArchivedTables {
     }
 
     /** Returns the archived tables in order, the system group's first. */
-    List<Table> all() {
-        if (all == null) {
-            List<Table> tables = new ArrayList<>(byId.values());
-            if (!isEmpty()) {
-                tables.addFirst(SYSTEM);
-            }
-            all = List.copyOf(tables);
-        }
-        return all;
+    AssignedTables all() {
+        return isEmpty() ? AssignedTables.NONE : all;
     }
 
     List<Pin> pins() {
@@ -198,7 +195,16 @@ final class ArchivedTables {
         return allPins;
     }
 
-    List<TableId> ids() {
-        return all().stream().map(Table::id).toList();
+    /** Returns the tables that orders name at a feature level. */
+    List<TableId> ids(int level) {
+        int size = all().size();
+        int count =
+                archivesAll && level >= FeatureLevel.LARGE_ARCHIVES
+                        ? Math.min(size, ArchiveOrders.TABLES_MAX)
+                        : size;
+        if (ids == null || ids.size() != count) {
+            ids = List.copyOf(all().subList(size - count, size).stream().map(Table::id).toList());
+        }
+        return ids;
     }
 }

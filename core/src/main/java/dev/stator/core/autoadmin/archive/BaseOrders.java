@@ -8,12 +8,12 @@ import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class BaseOrders {
     /** For how long a node must have reported no work on a base before it is ordered again. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** So many orders stand at a time, and a tick looks at so many of the wanted groups. */
+    static final int ORDERS_MAX = 2_048;
 
     private static final class Order {
         private final NodeId node;
@@ -50,6 +53,8 @@ final class BaseOrders {
     private final SpoolPoll poll;
     private final long term;
     private final NavigableMap<GroupId, Order> orders = new TreeMap<>();
+    private final Map<NodeId, List<ArchiveOrders.Base>> byNode = new TreeMap<>();
+    private int nextWanted;
 
     BaseOrders(AdminContext context, SpoolPoll poll, long term) {
         this.context = context;
@@ -59,12 +64,15 @@ final class BaseOrders {
 
     /** Returns whether a new order was made. */
     boolean advance(ArchiveStatus status) {
-        orders.keySet().retainAll(new TreeSet<>(status.wantedBases()));
+        orders.keySet().removeIf(group -> !status.wantsBase(group));
         orders.entrySet().removeIf(entry -> hasFailed(entry.getKey(), entry.getValue(), status));
         Map<NodeId, Integer> counts = new TreeMap<>();
         orders.values().forEach(order -> counts.merge(order.node, 1, Integer::sum));
         int before = orders.size();
-        for (GroupId group : status.wantedBases()) {
+        List<GroupId> wanted = status.wantedBases();
+        int end = Math.min(wanted.size(), nextWanted + ORDERS_MAX);
+        while (nextWanted < end && orders.size() < ORDERS_MAX) {
+            GroupId group = wanted.get(nextWanted++);
             Optional<NodeId> leader = context.routes().find(group).map(GroupRoute::leader);
             if (!orders.containsKey(group)
                     && leader.isPresent()
@@ -74,6 +82,11 @@ final class BaseOrders {
                 orders.put(group, new Order(leader.get(), number, context.nowNanos()));
             }
         }
+        nextWanted = nextWanted < wanted.size() ? nextWanted : 0;
+        byNode.clear();
+        orders.forEach((group, order) ->
+                byNode.computeIfAbsent(order.node, _ -> new ArrayList<>())
+                        .add(new ArchiveOrders.Base(group, order.number)));
         return orders.size() > before;
     }
 
@@ -105,12 +118,10 @@ final class BaseOrders {
     /** Forgets all orders, because their epoch was left. */
     void clear() {
         orders.clear();
+        byNode.clear();
     }
 
     List<ArchiveOrders.Base> of(NodeId node) {
-        return orders.entrySet().stream()
-                .filter(entry -> entry.getValue().node.equals(node))
-                .map(entry -> new ArchiveOrders.Base(entry.getKey(), entry.getValue().number))
-                .toList();
+        return byNode.getOrDefault(node, List.of());
     }
 }

@@ -8,11 +8,13 @@ import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.core.wire.AssignedTables;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableDescriptor;
@@ -199,6 +201,24 @@ public record EpochHistory(
                                 recovery == null
                                         ? nowMillis
                                         : recovery.earliestMillis(nowMillis))));
+    }
+
+    /** Returns those of the tables that may have {@link #losses} in an epoch, in order. */
+    Stream<TableId> damagedTables(EarlierEpoch earlier, AssignedTables tables) {
+        if (earlier.damage().isAccepted(TableId.NONE)) {
+            return Stream.empty();
+        }
+        if (absence(earlier).isPresent()) {
+            return tables.stream().map(ArchiveAssignment.Table::id);
+        }
+        return Stream.concat(
+                        earlier.damage().lost().stream(),
+                        checkOf(earlier).found().stream()
+                                .flatMap(found -> found.losses().stream())
+                                .map(Loss::table))
+                .filter(table -> tables.find(table) != null)
+                .sorted()
+                .distinct();
     }
 
     /** Returns the moments from one on that an epoch has lost, and that no other has. */

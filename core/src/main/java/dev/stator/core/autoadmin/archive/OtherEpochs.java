@@ -19,6 +19,7 @@ import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +51,15 @@ final class OtherEpochs {
     /** A former place that fails for so long, while the present one works, counts as missing. */
     private static final long OUTAGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
+    private record Sorted(Found found, List<Window> byLatest) {}
+
     private final AdminContext context;
     private final List<String> places;
     private final EpochClaim claim;
     private final SpoolPoll poll;
     private final ArchivedTables tables;
     private final Map<Long, Long> failsSinceNanos = new TreeMap<>();
+    private final Map<Long, Sorted> sorted = new TreeMap<>();
     private List<EpochCheck.Order> orders = List.of();
     private List<ArchiveAssignment.Need> needs = List.of();
     private Map<EpochCheck.Id, EpochCheck> checks = Map.of();
@@ -177,20 +181,19 @@ final class OtherEpochs {
     private void review(ArchiveStatus status) {
         EpochHistory history = history();
         EpochRecord record = history.record();
-        Map<TableId, Window> windows = new TreeMap<>();
-        status.windows().forEach(window -> windows.put(window.table(), window));
+
         losses = new LinkedHashMap<>();
         for (EarlierEpoch earlier : record.earlier()) {
             losses.put(
                     earlier.epoch(),
-                    tables.ids().stream()
+                    history.damagedTables(earlier, tables.all())
                             .filter(table -> !table.equals(TableId.NONE))
                             .flatMap(table ->
                                     history
                                             .losses(
                                                     earlier,
                                                     table,
-                                                    Optional.ofNullable(windows.get(table)),
+                                                    status.windowOf(table),
                                                     promisedMicros(table))
                                             .stream())
                             .toList());
@@ -247,12 +250,7 @@ final class OtherEpochs {
                         || nowNanos - progressNanos >= IDLE_NANOS
                         || !before.wholePins().containsAll(moments.wholePins())
                         || (nowNanos - allowedNanos >= 0
-                                && tables.ids().stream()
-                                        .anyMatch(table ->
-                                                !table.equals(TableId.NONE)
-                                                        && before.reachOf(table).highestMicros()
-                                                                != moments.reachOf(table)
-                                                                        .highestMicros()));
+                                && before.writesDigest() != moments.writesDigest());
         if (!isDue || status.manifest().number() == 0) {
             return Optional.empty();
         }
@@ -287,16 +285,31 @@ final class OtherEpochs {
                 !isOwn(found.manifest())
                         ? forkMillis(found)
                         : TimeUnit.MICROSECONDS.toMillis(
-                                found.windows().values().stream()
+                                byLatest(found).stream()
                                         .filter(window -> !hasEndedAhead(window, found))
                                         .mapToLong(Window::latestMicros)
-                                        .max()
+                                        .findFirst()
                                         .orElse(0));
         return new Seen(
                 found.where().place(),
                 known.manifest(),
                 Math.max(known.untilMillis(), endMillis),
                 known.retentionMillis());
+    }
+
+    /**
+     * Returns the windows of an earlier epoch, the one that ends last first. They seldom change.
+     */
+    private List<Window> byLatest(Found found) {
+        Sorted known = sorted.get(found.where().epoch());
+        List<Window> windows =
+                known != null && known.found().equals(found)
+                        ? known.byLatest()
+                        : found.windows().values().stream()
+                                .sorted(Comparator.comparingLong(Window::latestMicros).reversed())
+                                .toList();
+        sorted.put(found.where().epoch(), new Sorted(found, windows));
+        return windows;
     }
 
     /**

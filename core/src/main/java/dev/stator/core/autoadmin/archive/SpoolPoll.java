@@ -14,10 +14,13 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the storage nodes their orders, round after round, and holds their latest reports.
@@ -51,6 +54,9 @@ final class SpoolPoll {
 
     /** A removed node keeps its entry for the tenure, since its last objects may be unfolded. */
     private final NavigableMap<NodeId, Answer> answers = new TreeMap<>();
+
+    private final NavigableSet<NodeId> contradicting = new TreeSet<>();
+    private @Nullable List<Vouched> vouched;
 
     SpoolPoll(AdminContext context, long term) {
         this.context = context;
@@ -86,6 +92,14 @@ final class SpoolPoll {
         }
         Answer answer = new Answer(told.report(), round.askedNanos(), round.status());
         answers.put(node, answer);
+        if (known == null || !known.report().uploads().equals(told.report().uploads())) {
+            vouched = null;
+        }
+        if (told.report().doubts().contradictions().isEmpty()) {
+            contradicting.remove(node);
+        } else {
+            contradicting.add(node);
+        }
         return Optional.of(answer);
     }
 
@@ -108,12 +122,23 @@ final class SpoolPoll {
     }
 
     List<Vouched> vouched() {
-        return answers.entrySet().stream()
-                .map(entry -> new Vouched(entry.getKey(), entry.getValue().report().uploads()))
-                .toList();
+        if (vouched == null) {
+            vouched =
+                    List.copyOf(
+                            answers.entrySet().stream()
+                                    .map(entry ->
+                                            new Vouched(
+                                                    entry.getKey(),
+                                                    entry.getValue().report().uploads()))
+                                    .toList());
+        }
+        return vouched;
     }
 
     List<Contradiction> contradictions() {
+        if (contradicting.isEmpty()) {
+            return List.of();
+        }
         return presentNodes().stream()
                 .flatMap(node -> answerOf(node).stream())
                 .flatMap(answer -> answer.report().doubts().contradictions().stream())

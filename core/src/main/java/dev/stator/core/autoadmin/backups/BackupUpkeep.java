@@ -136,11 +136,12 @@ final class BackupUpkeep {
     }
 
     private boolean awaitsBase(Backup backup, TableRecord table) {
-        List<GroupId> wanted = archive.status().map(ArchiveStatus::wantedBases).orElse(List.of());
-        return archive.outage().isEmpty()
+        ArchiveStatus status = archive.status().orElse(null);
+        return status != null
+                && archive.outage().isEmpty()
                 && Math.abs(context.wallMillis() - backup.createdMillis()) < BASE_WAIT_MILLIS
                 && table.table().partitions().stream()
-                        .anyMatch(partition -> wanted.contains(new GroupId(partition.groupId())));
+                        .anyMatch(partition -> status.wantsBase(new GroupId(partition.groupId())));
     }
 
     private Stream<Backup> backupsOf(TableRecord table) {

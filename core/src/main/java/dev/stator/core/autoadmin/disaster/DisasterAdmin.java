@@ -91,8 +91,10 @@ public final class DisasterAdmin {
         return new ClusterRestore.Page(
                 plan.summary(),
                 plan.entries().size(),
-                plan.entries().stream()
-                        .skip(Math.max(0, first))
+                plan
+                        .entries()
+                        .subList(Math.clamp(first, 0, plan.entries().size()), plan.entries().size())
+                        .stream()
                         .limit(ClusterRestore.PAGE_ENTRIES_MAX)
                         .map(planned -> present(planned, plan.summary()))
                         .toList());

@@ -65,7 +65,8 @@ public final class ArchiveOperations {
                         .flatMap(status -> status.findings().stream())
                         .map(ArchiveOperations::finding)
                         .toList(),
-                Optional.of(losses));
+                Optional.of(losses),
+                archive.lastTable());
     }
 
     private static ArchiveCall.ArchiveState state(ArchiveListing archive) {

@@ -38,6 +38,7 @@ import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -532,5 +534,37 @@ class ArchiveAdminTest {
         world.run(100);
         store.checkServed = assignment().checkDemand();
         assertThat(listing(false).isChecking()).isFalse();
+    }
+
+    @Test
+    void manyTablesAreListedInPagesAndOnlyTheNewestAreInOrders() {
+        int count = ArchiveListing.TABLES_MAX;
+        TableDescriptor table = wanted("many").withStatus(TableStatus.ACTIVE);
+        world.store.seed(
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(i ->
+                                table.withIdentity(
+                                        new TableIdentity(ACCOUNT, "many" + i, new TableId(i), 1)))
+                        .toList());
+        world.offeredLevel = FeatureLevel.LARGE_ARCHIVES - 1;
+        begin();
+        assertThat(port(NODE_B).orders.tables()).hasSize(count + 1);
+        assertThat(listing(false).tables()).hasSize(count + 1);
+
+        world.offeredLevel = FeatureLevel.LARGE_ARCHIVES;
+        world.run(3_000);
+
+        assertThat(port(NODE_B).orders.tables())
+                .hasSize(ArchiveOrders.TABLES_MAX)
+                .endsWith(new TableId(count));
+        ArchiveListing first = listing(false);
+        assertThat(first.tables()).hasSize(count);
+        var next =
+                (AdminResponse.Archive)
+                        world.ask(new ForwardedRead(new DescribeArchive(false, first.lastTable())));
+        assertThat(next.archive().tables())
+                .extracting(ArchiveListing.Table::name)
+                .containsExactly("many" + count);
+        assertThat(next.archive().lastTable()).isEmpty();
     }
 }

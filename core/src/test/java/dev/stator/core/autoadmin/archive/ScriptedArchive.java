@@ -127,6 +127,7 @@ final class ScriptedArchive implements ArchivePort {
                         Map.of(),
                         store.retentionMillis * 1000,
                         Map.of(),
-                        store.reachedLsns));
+                        store.reachedLsns,
+                        0));
     }
 }

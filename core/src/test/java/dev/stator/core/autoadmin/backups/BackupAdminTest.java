@@ -83,7 +83,8 @@ class BackupAdminTest {
                                     lostPins,
                                     retentionMicros,
                                     Map.of(),
-                                    Map.of());
+                                    Map.of(),
+                                    0);
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;

@@ -617,7 +617,8 @@ class RestoreJobTest {
                                 Map.of(),
                                 0,
                                 Map.of(TableId.NONE, gaps),
-                                Map.of());
+                                Map.of(),
+                                0);
 
         world.ask(
                 new ForwardedWrite(

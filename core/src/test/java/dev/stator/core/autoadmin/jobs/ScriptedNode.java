@@ -15,6 +15,7 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -104,7 +105,9 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                 ArchiveStatus.State.OPEN,
                                 error,
                                 ArchiveStatus.Manifest.NONE,
-                                windows.get().orElseThrow(),
+                                windows.get().orElseThrow().stream()
+                                        .sorted(Comparator.comparing(ArchiveStatus.Window::table))
+                                        .toList(),
                                 List.of(),
                                 wantedBases,
                                 ArchiveStatus.Check.NONE,

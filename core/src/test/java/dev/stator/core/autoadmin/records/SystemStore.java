@@ -9,6 +9,7 @@ import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
@@ -94,6 +95,20 @@ public final class SystemStore {
                 SystemItems.droppedKey(record),
                 SystemItems.encodeDropped(record, TableParts.NONE, "earlier"));
         stored = null;
+    }
+
+    /** Stores many tables at once, without the checks of a write. */
+    public void seed(List<TableDescriptor> tables) {
+        for (TableDescriptor table : tables) {
+            Item item = SystemItems.encode(TableRecord.created(table, null), "earlier");
+            items.put(SystemItems.keyOf(item), item);
+        }
+        stored = null;
+        pageItems = tables.size();
+        long next = tables.size() + 1L;
+        items.put(
+                SystemItems.COUNTERS_KEY,
+                SystemItems.encode(new Counters(next, next, next), "earlier"));
     }
 
     private static boolean isTable(PlacementKey key) {

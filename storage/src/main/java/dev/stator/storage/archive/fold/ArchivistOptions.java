@@ -1,6 +1,8 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.generator.Withers;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * @param graceMicros how long a replaced layer stays, so that readers need not begin again
  * @param slackMicros how much more is kept than a window shows, so that there is time to pin its
  *     earliest moment
+ * @param sectionGroups a manifest with more groups is large: it is stored in sections of about so
+ *     many, and followed by a pause
  */
 @Withers
 public record ArchivistOptions(
@@ -24,12 +28,17 @@ public record ArchivistOptions(
         long checkPeriodMicros,
         long mergePeriodMicros,
         long graceMicros,
-        long slackMicros)
+        long slackMicros,
+        int sectionGroups)
         implements ArchivistOptionsWithers {
 
     private static final int MEMORY_BYTES_MIN = 4 << 10;
     private static final int PART_BYTES_MAX = 8 << 20;
     private static final int BUFFER_BYTES_MAX = 64 << 20;
+    private static final long SECTION_PAUSE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
+
+    /** By then every group has a new mark. */
+    private static final long PAUSE_MICROS_MAX = TimeUnit.SECONDS.toMicros(30);
 
     public ArchivistOptions {
         if (memoryBytes < MEMORY_BYTES_MIN) {
@@ -49,7 +58,8 @@ public record ArchivistOptions(
                 TimeUnit.DAYS.toMicros(1),
                 TimeUnit.DAYS.toMicros(1),
                 TimeUnit.SECONDS.toMicros(10),
-                TimeUnit.MINUTES.toMicros(10));
+                TimeUnit.MINUTES.toMicros(10),
+                Manifests.SECTION_GROUPS);
     }
 
     /**
@@ -57,6 +67,14 @@ public record ArchivistOptions(
      */
     boolean isShared() {
         return sizeBoundBytes == 0 || sizeBoundBytes == Long.MAX_VALUE;
+    }
+
+    /** Returns for how long the changes after a manifest wait for the next one. */
+    long pauseMicrosAfter(Manifest manifest) {
+        long groups = manifest.groupCount();
+        return manifest.head().version() < 2 || groups <= sectionGroups
+                ? 0
+                : Math.min(PAUSE_MICROS_MAX, SECTION_PAUSE_MICROS * groups / sectionGroups);
     }
 
     long bufferBytes() {

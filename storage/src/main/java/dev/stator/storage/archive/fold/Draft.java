@@ -6,6 +6,7 @@ import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.core.wire.AssignedTables;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Damage;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,7 @@ final class Draft {
     private final Holds holds;
     private final WrongClocks clocks;
 
-    /** See {@link DamagedParts}. It is that of the last manifest. */
+    /** See {@link DamagedParts}. It is that of the last step. */
     private final Set<Layer.Id> quarantined = new HashSet<>();
 
     /** The number of the manifest that this one follows. */
@@ -60,6 +62,13 @@ final class Draft {
 
     /** A tenure publishes before it does anything else, which fences its predecessor. */
     private boolean isChanged = true;
+
+    private boolean isPostponed;
+
+    /** The tables of the last assignment, or null before the first. */
+    private @Nullable AssignedTables named;
+
+    private Set<TableId> pinned = Set.of();
 
     /**
      * @param number that of the latest manifest, which is above the given one's if it is damaged
@@ -164,6 +173,24 @@ final class Draft {
         isChanged = true;
     }
 
+    boolean isPublished() {
+        return !isChanged && !isPostponed;
+    }
+
+    /** Leaves the changes so far to a later manifest, and makes the draft fit for the next task. */
+    void postpone() {
+        if (isChanged && (!quarantined.isEmpty() || layers.stream().anyMatch(Layer::isDamaged))) {
+            reviewDamage();
+        }
+        isPostponed = true;
+        isChanged = false;
+    }
+
+    private void reviewDamage() {
+        quarantined.clear();
+        tables.values().forEach(table -> quarantined.addAll(DamagedParts.review(table, level)));
+    }
+
     /** Returns the next manifest, and goes on as the draft of the one after it. */
     Manifest finish(List<Folded> folded) {
         if (nowMicros - finishedMicros > SILENCE_MICROS) {
@@ -182,10 +209,10 @@ final class Draft {
             }
         }
         tables.values().forEach(table -> table.age(retentionMicros(), slackMicros(table)));
-        quarantined.clear();
-        tables.values().forEach(table -> quarantined.addAll(DamagedParts.review(table, level)));
+        reviewDamage();
         findings.closeIf(this::isOver);
         isChanged = false;
+        isPostponed = false;
         number++;
         return new Manifest(
                 new Manifest.Head(
@@ -210,7 +237,19 @@ final class Draft {
 
     // ---- Tables
 
-    List<TableHistory> histories() {
+    /** Returns the tables of which some layers may have versions. */
+    Collection<DraftTable> tablesIn(List<Layer> some) {
+        List<Layer.Part> parts = some.stream().flatMap(layer -> layer.parts().stream()).toList();
+        return parts.stream().anyMatch(part -> part.tables().isEmpty())
+                ? tables()
+                : parts.stream()
+                        .flatMap(part -> part.tables().keySet().stream())
+                        .distinct()
+                        .flatMap(id -> Stream.ofNullable(tables.get(id)))
+                        .toList();
+    }
+
+    private List<TableHistory> histories() {
         return tables.values().stream().map(DraftTable::toHistory).toList();
     }
 
@@ -252,25 +291,24 @@ final class Draft {
         for (Pin pin : holds.pins()) {
             pins.computeIfAbsent(pin.table(), _ -> new ArrayList<>()).add(pin.micros());
         }
-        Set<TableId> named = new HashSet<>();
-        for (ArchiveAssignment.Table table : assignment.tables()) {
-            named.add(table.id());
-            long created = TimeUnit.MILLISECONDS.toMicros(table.createdMillis());
-            isChanged |=
-                    tables.computeIfAbsent(
-                                    table.id(),
-                                    id -> new DraftTable(id, nowMicros).createdAt(created))
-                            .keepFor(
-                                    TimeUnit.MILLISECONDS.toMicros(table.retentionMillis()),
-                                    options.sizeBoundBytes(),
-                                    nowMicros);
-        }
-        for (DraftTable table : tables.values()) {
-            if (!named.contains(table.id()) && !table.hasEnded()) {
-                table.end(endMicros());
-                isChanged = true;
+        AssignedTables next = AssignedTables.of(assignment.tables());
+        AssignedTables before = Objects.requireNonNullElse(named, AssignedTables.NONE);
+        Set<TableId> concerned =
+                new TreeSet<>(
+                        named == null || !assignment.contradictions().isEmpty()
+                                ? tables.keySet()
+                                : pinned);
+        Stream.concat(next.notIn(before), before.notIn(next)).forEach(concerned::add);
+        concerned.addAll(pins.keySet());
+        concerned.addAll(assignment.acceptedLosses());
+        named = next;
+        pinned = pins.keySet();
+        for (TableId id : concerned) {
+            DraftTable table = follow(id, next.find(id));
+            if (table == null) {
+                continue;
             }
-            isChanged |= table.pin(pins.getOrDefault(table.id(), List.of()));
+            isChanged |= table.pin(pins.getOrDefault(id, List.of()));
             if (assignment.acceptedLosses().contains(table.id())) {
                 isChanged |= table.doubts().accept();
             }
@@ -281,6 +319,26 @@ final class Draft {
                 }
             }
         }
+    }
+
+    /** Keeps a table as it is assigned, or ends it. */
+    private @Nullable DraftTable follow(TableId id, ArchiveAssignment.@Nullable Table assigned) {
+        DraftTable table = tables.get(id);
+        if (assigned != null) {
+            long created = TimeUnit.MILLISECONDS.toMicros(assigned.createdMillis());
+            table =
+                    tables.computeIfAbsent(
+                            id, _ -> new DraftTable(id, nowMicros).createdAt(created));
+            isChanged |=
+                    table.keepFor(
+                            TimeUnit.MILLISECONDS.toMicros(assigned.retentionMillis()),
+                            options.sizeBoundBytes(),
+                            nowMicros);
+        } else if (table != null && !table.hasEnded()) {
+            table.end(endMicros());
+            isChanged = true;
+        }
+        return table;
     }
 
     /** The replicas may all be wrong, so the span's moments stay restorable. */

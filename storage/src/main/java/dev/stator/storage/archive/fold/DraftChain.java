@@ -36,6 +36,9 @@ final class DraftChain {
     private static final int MARKS_MAX = 8;
     private static final int BASES_MAX = 3;
 
+    /** What is kept of a mark for its demand. */
+    record Demanded(long lsn, KeyRange range, long demand) {}
+
     private final GroupId group;
     private final GroupClock clock = new GroupClock();
 
@@ -59,9 +62,9 @@ final class DraftChain {
      * The marks with the latest demands: one that the chain has reached, and one that it may not
      * have. No manifest has them, since each tenure makes new demands.
      */
-    private ArchiveRecord.@Nullable Mark demandReached;
+    private @Nullable Demanded demandReached;
 
-    private ArchiveRecord.@Nullable Mark demanded;
+    private @Nullable Demanded demanded;
 
     private long waitsAtLsn = -1;
     private long waitsSinceMicros;
@@ -200,16 +203,25 @@ final class DraftChain {
     void noteDemand(ArchiveRecord.Mark mark) {
         if (demanded == null || mark.demand() > demanded.demand()) {
             demandReached = demanded().orElse(null);
-            demanded = mark;
+            // An equal range is shared, to save heap.
+            demanded =
+                    new Demanded(
+                            mark.lsn(),
+                            mark.range().equals(range()) ? range() : mark.range(),
+                            mark.demand());
         }
     }
 
     /** Returns the mark with the latest demand that the span has reached. */
-    Optional<ArchiveRecord.Mark> demanded() {
+    Optional<Demanded> demanded() {
         return Optional.ofNullable(demanded)
                 .filter(mark -> mark.lsn() <= reachedLsn)
                 .or(() -> Optional.ofNullable(demandReached))
                 .filter(_ -> span != null);
+    }
+
+    boolean hasLastMark() {
+        return demanded != null && demanded.demand() == ArchiveRecord.Mark.LAST;
     }
 
     void forgetMarks() {

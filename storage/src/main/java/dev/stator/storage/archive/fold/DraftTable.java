@@ -165,14 +165,14 @@ final class DraftTable {
 
     /** Returns the latest demand after which all keys have a mark that their chain has reached. */
     Reach reach() {
-        List<ArchiveRecord.Mark> marks =
+        List<DraftChain.Demanded> marks =
                 chains.values().stream().flatMap(chain -> chain.demanded().stream()).toList();
         long demand = Long.MAX_VALUE;
-        for (var slice : KeySlices.of(marks, ArchiveRecord.Mark::range).values()) {
+        for (var slice : KeySlices.of(marks, DraftChain.Demanded::range).values()) {
             demand =
                     Math.min(
                             demand,
-                            slice.stream().mapToLong(ArchiveRecord.Mark::demand).max().orElse(0));
+                            slice.stream().mapToLong(DraftChain.Demanded::demand).max().orElse(0));
         }
         return new Reach(demand, highestMicros);
     }
@@ -182,7 +182,8 @@ final class DraftTable {
      * millisecond of the highest timestamp, whatever the leaders' clocks were.
      */
     void settleIfLast() {
-        if (reach().demand() == ArchiveRecord.Mark.LAST) {
+        if (chains.values().stream().anyMatch(DraftChain::hasLastMark)
+                && reach().demand() == ArchiveRecord.Mark.LAST) {
             long micros = highestMicros + TimeUnit.MILLISECONDS.toMicros(1);
             for (DraftChain chain : chains.values()) {
                 chain.add(new Chain.Mark(chain.reachedLsn(), micros));
@@ -440,7 +441,12 @@ final class DraftTable {
 
     /** Returns the latest settled time of each group that has one. */
     LongStream settledTimes() {
+        return settledTimesOfFirst(chains.size());
+    }
+
+    LongStream settledTimesOfFirst(int groups) {
         return chains.values().stream()
+                .limit(groups)
                 .mapToLong(chain -> chain.settledMicros(Long.MAX_VALUE))
                 .filter(micros -> micros > 0);
     }

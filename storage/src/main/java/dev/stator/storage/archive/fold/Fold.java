@@ -39,6 +39,9 @@ final class Fold {
     private final ArrayDeque<LogObjectName> again = new ArrayDeque<>();
     private long againMicros;
 
+    /** The last manifest at which no chain had a hole. */
+    private long wholeAtManifest = -1;
+
     /** The object that the last step has left half read. A successor reads it again. */
     private @Nullable Reading reading;
 
@@ -90,8 +93,7 @@ final class Fold {
                 && runMicros >= againMicros
                 && again.isEmpty()
                 && draft.keepsLogs()
-                && draft.tables().stream()
-                        .anyMatch(table -> table.chains().stream().anyMatch(DraftChain::hasHole))) {
+                && hasHole()) {
             String prefix = LogObjectName.prefix(epoch.cluster());
             for (var object : epoch.store().list(prefix, "", ObjectStore.LIST_MAX)) {
                 LogObjectName.parse(object.name()).filter(logs::isFolded).ifPresent(again::add);
@@ -99,6 +101,16 @@ final class Fold {
             againMicros = runMicros + AGAIN_MICROS * Math.max(1, again.size());
         }
         return name != null ? name : again.poll();
+    }
+
+    private boolean hasHole() {
+        boolean hasHole =
+                wholeAtManifest != draft.number()
+                        && draft.tables().stream()
+                                .anyMatch(table ->
+                                        table.chains().stream().anyMatch(DraftChain::hasHole));
+        wholeAtManifest = hasHole ? -1 : draft.number();
+        return hasHole;
     }
 
     /** An object that the store lists, while no node's objects read well, points to an outage. */

@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The {@link Sharing} of a draft. An archivist cannot know whether its cluster is a copy that has
@@ -42,6 +44,9 @@ final class Holds {
     private final List<TenureEnd> ends = new ArrayList<>();
     private final NavigableMap<Need, Long> untilMicros = new TreeMap<>();
 
+    /** Those of the holds that are pins. Each table has another for its window. */
+    private final NavigableSet<Need> heldPins = new TreeSet<>();
+
     private SortedSet<Need> needs;
     private List<Seen> others;
     private long runMicros;
@@ -61,6 +66,7 @@ final class Holds {
         manifest.sharing()
                 .holds()
                 .forEach(hold -> untilMicros.put(hold.need(), hold.untilMicros()));
+        untilMicros.keySet().stream().filter(Need::isPin).forEach(heldPins::add);
         List<Need> found = new ArrayList<>(needs);
         for (TableHistory table : manifest.tables()) {
             found.add(windowOf(table));
@@ -143,6 +149,7 @@ final class Holds {
     boolean renew(Collection<Need> named) {
         int before = untilMicros.size();
         named.forEach(need -> untilMicros.merge(need, runMicros + HELD_MICROS, Math::max));
+        named.stream().filter(Need::isPin).forEach(heldPins::add);
         return untilMicros.size() > before;
     }
 
@@ -160,13 +167,14 @@ final class Holds {
      * renewed theirs since the last tick.
      */
     boolean release() {
-        return untilMicros.values().removeIf(until -> until < runMicros);
+        boolean hasEnded = untilMicros.values().removeIf(until -> until < runMicros);
+        heldPins.retainAll(untilMicros.keySet());
+        return hasEnded;
     }
 
     /** Returns the pins of this epoch that are needed or held. */
     List<Pin> pins() {
-        return toSharing()
-                .named()
+        return Stream.concat(needs.stream(), heldPins.stream())
                 .filter(need -> need.epoch() == Need.HERE && need.isPin())
                 .map(need -> new Pin(need.table(), need.micros()))
                 .toList();

@@ -66,7 +66,8 @@ final class Merge {
         this.partBytes = partBytes;
         versions = new MergedLayers(epoch, inputs, partBytes);
         writer = new LayerWriter(epoch, id, partBytes, draft.level());
-        for (TableHistory history : draft.histories()) {
+        for (DraftTable each : draft.tablesIn(inputs)) {
+            TableHistory history = each.toHistory();
             if (history.retention().exceededBytes() == 0 || !history.pins().isEmpty()) {
                 tables.put(history.id(), history);
             }

@@ -216,7 +216,7 @@ final class Merges {
             trash.add(input.id(), urgent == null ? options.graceMicros() : 0);
         }
         draft.put(merged);
-        for (DraftTable table : draft.tables()) {
+        for (DraftTable table : draft.tablesIn(merge.inputs())) {
             table.chains()
                     .forEach(chain ->
                             chain.thinnedBelow(merge.exactFrom().getOrDefault(chain.group(), 0L)));

@@ -94,7 +94,7 @@ final class ObjectCheck {
         }
     }
 
-    /** Returns whether there was something to do. All findings are published when it is called. */
+    /** Returns whether there was something to do. */
     boolean step() throws IOException {
         if (isManifestDemanded) {
             checkManifest();

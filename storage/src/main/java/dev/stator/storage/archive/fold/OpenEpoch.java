@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An archivist's work on an epoch whose latest manifest it has read. Each step runs one task and
- * then publishes the draft if that has changed. No task runs before the draft is published, so what
- * a task sees is what readers and successors see.
+ * then publishes the draft if that has changed.
+ *
+ * <p>A manifest costs all groups, so a large one is followed by a pause. The tasks go on meanwhile,
+ * and the next manifest has all their changes. Only then does the {@link Trash} delete what they
+ * replaced.
  */
 final class OpenEpoch {
     /** An idle epoch publishes too, so that its tables expire and others see that it lives. */
@@ -35,6 +38,9 @@ final class OpenEpoch {
         SWEEP
     }
 
+    private record Proposal(Manifest manifest, Published told) {}
+
+    private final ArchivistOptions options;
     private final Manifests manifests;
     private final Draft draft;
     private final LogObjects logs;
@@ -52,7 +58,15 @@ final class OpenEpoch {
     private Published published;
 
     /** The manifest whose creation has no answer yet. */
-    private @Nullable Published proposed;
+    private @Nullable Proposal proposed;
+
+    /** Zero until this tenure has published, and while the manifests are small. */
+    private long pauseMicros;
+
+    /** Negative until the step after a publication, whose own time is no part of the pause. */
+    private long pausedMicros;
+
+    private long checkServed;
 
     private @Nullable ArchiveAssignment followed;
     private final Deque<Task> turns = new ArrayDeque<>(List.of(Task.values()));
@@ -61,6 +75,7 @@ final class OpenEpoch {
 
     OpenEpoch(Epoch epoch, ArchivistOptions options, Manifest latest, Draft draft) {
         this.draft = draft;
+        this.options = options;
         manifests = new Manifests(epoch);
         published = new Published(latest, Map.of());
         logs = new LogObjects(epoch.cluster(), latest.folded());
@@ -93,6 +108,7 @@ final class OpenEpoch {
     /** Returns whether there may be more to do at once. */
     boolean step(ArchiveAssignment assignment, long nowMicros, long passedMicros) {
         draft.tick(nowMicros, passedMicros);
+        pausedMicros = pausedMicros < 0 ? 0 : pausedMicros + passedMicros;
         if (!assignment.claim().isConfirmed() || published.isAheadOf(assignment.vouched())) {
             return false;
         }
@@ -105,19 +121,32 @@ final class OpenEpoch {
             logs.vouch(assignment.vouched());
             check.demand(assignment.checkDemand());
         }
-        if (!publishing.run(this::publish, nowMicros)) {
+        boolean isDue = pausedMicros >= pauseMicros;
+        boolean wasLarge = pauseMicros > 0;
+        if (!publishing.run(() -> publish(wasLarge), nowMicros)) {
             return isOvertaken;
         }
-        if (Math.abs(nowMicros - published.manifest().head().publishedMicros()) > IDLE_MICROS_MAX) {
+        if (draft.isPublished()
+                && Math.abs(nowMicros - published.head().publishedMicros()) > IDLE_MICROS_MAX) {
             draft.changed();
         }
         boolean hasWorked = runNextTask(nowMicros);
-        wanted.update(assignment);
-        return publishing.run(this::publish, nowMicros) ? hasWorked : isOvertaken;
+        boolean pauses = wasLarge ? !isDue : pauseMicros > 0;
+        if (isDue) {
+            wanted.update(assignment);
+        }
+        if (!publishing.run(() -> publish(pauses), nowMicros)) {
+            return isOvertaken;
+        }
+        if (isDue && pauseMicros > 0) {
+            pausedMicros = -1;
+            return true;
+        }
+        return hasWorked;
     }
 
     private boolean runNextTask(long nowMicros) {
-        // A task that fails may have changed the draft, which must be published before the next.
+        // A task that fails may have changed the draft, which must be whole before the next.
         for (int tried = 0; tried < turns.size() && !draft.isChanged(); tried++) {
             Task task = turns.element();
             boolean hasWorked =
@@ -144,23 +173,35 @@ final class OpenEpoch {
         };
     }
 
-    /** Returns whether the draft is the latest manifest. */
-    private boolean publish() throws IOException {
-        while (proposed != null || draft.isChanged()) {
+    /** Returns false if another archivist has published first. */
+    private boolean publish(boolean pauses) throws IOException {
+        while (proposed != null || !draft.isPublished()) {
             if (proposed == null) {
                 fold.store();
-                proposed = new Published(draft.finish(logs.folded()), draft.reaches());
+                if (pauses) {
+                    draft.postpone();
+                    return true;
+                }
+                Manifest next = draft.finish(logs.folded());
+                proposed = new Proposal(next, new Published(next, draft.reaches()));
             }
-            if (!manifests.publish(proposed.manifest())) {
+            if (!manifests.publish(proposed.manifest(), options.sectionGroups())) {
                 isOvertaken = true;
                 return false;
             }
-            published = proposed;
+            published = proposed.told();
+            pauseMicros = options.pauseMicrosAfter(proposed.manifest());
             proposed = null;
-            if (draft.number() > Sweep.MANIFESTS_KEPT) {
-                trash.add(manifests.nameOf(draft.number() - Sweep.MANIFESTS_KEPT));
+            long replaced = draft.number() - Manifests.KEPT;
+            if (replaced > 0) {
+                trash.add(manifests.nameOf(replaced));
+            }
+            if (replaced > 0 && manifests.hasWrittenSections()) {
+                trash.addAll(manifests.sectionsPrefixOf(replaced), options.graceMicros());
             }
         }
+        trash.release();
+        checkServed = check.demandServed();
         return true;
     }
 
@@ -177,10 +218,10 @@ final class OpenEpoch {
                 State.OPEN,
                 error,
                 published.summary(),
-                published.windows(wanted::stalls),
+                published.windows(wanted.stalledTables()),
                 published.findings(),
                 wanted.groups(),
-                new ArchiveStatus.Check(published.checkedMillis(), check.demandServed()),
+                new ArchiveStatus.Check(published.checkedMillis(), checkServed),
                 published.moments(draft.isFull()));
     }
 }

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What auto-admin is told of a manifest. */
 final class Published {
+    /** Has no tables, which would take much of the heap. */
     private final Manifest manifest;
+
     private final ArchiveStatus.Manifest summary;
     private final List<Window> windows = new ArrayList<>();
     private final Map<TableId, Reach> reaches;
@@ -37,13 +39,21 @@ final class Published {
     private final Set<TableId> givenUp = new HashSet<>();
     private final List<ArchivedMoments.Loss> losses = new ArrayList<>();
     private final Map<Pin, String> lostPins = new HashMap<>();
+    private final long writesDigest;
+    private @Nullable Set<TableId> stalled;
+    private List<Window> shown = List.of();
 
     /**
      * @param reaches those of the draft from which the manifest was made
      */
     Published(Manifest manifest, Map<TableId, Reach> reaches) {
         this.reaches = reaches;
-        this.manifest = manifest;
+        this.manifest = manifest.with(List.of());
+        writesDigest =
+                reaches.entrySet().stream()
+                        .filter(each -> !each.getKey().equals(TableId.NONE))
+                        .mapToLong(each -> each.getValue().highestMicros())
+                        .sum();
         Manifest.Head head = manifest.head();
         summary =
                 new ArchiveStatus.Manifest(
@@ -55,7 +65,10 @@ final class Published {
         for (TableHistory table : manifest.tables()) {
             table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
-            clockGaps.put(table.id(), table.clocks().gaps());
+            List<Gap> gaps = table.clocks().gaps();
+            if (!gaps.isEmpty()) {
+                clockGaps.put(table.id(), gaps);
+            }
             for (Chain chain : table.chains()) {
                 reachedLsns.put(
                         chain.group(), chain.stopsAtHole() ? Reached.HOLE : chain.reachedLsn());
@@ -64,7 +77,7 @@ final class Published {
             losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
             lost.ofPins()
                     .forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
-            long unreadMicros = unreadFrom(table.id());
+            long unreadMicros = table.pins().isEmpty() ? 0 : unreadFrom(table.id());
             for (long micros : table.wholePins()) {
                 Pin pin = new Pin(table.id(), micros);
                 if (micros < unreadMicros) {
@@ -98,8 +111,8 @@ final class Published {
         return Math.min(manifest.head().publishedMicros(), manifest.head().retentionMicros());
     }
 
-    Manifest manifest() {
-        return manifest;
+    Manifest.Head head() {
+        return manifest.head();
     }
 
     ArchivedMoments moments(boolean isFull) {
@@ -112,7 +125,8 @@ final class Published {
                 lostPins,
                 manifest.head().retentionMicros(),
                 clockGaps,
-                reachedLsns);
+                reachedLsns,
+                writesDigest);
     }
 
     ArchiveStatus.Manifest summary() {
@@ -137,10 +151,19 @@ final class Published {
     }
 
     /** The window of a table that waits for a base ends in an open gap. */
-    List<Window> windows(Predicate<TableId> waitsForBase) {
-        return windows.stream()
-                .map(window -> waitsForBase.test(window.table()) ? withOpenGap(window) : window)
-                .toList();
+    List<Window> windows(Set<TableId> waitForBases) {
+        if (!waitForBases.equals(stalled)) {
+            shown =
+                    List.copyOf(
+                            windows.stream()
+                                    .map(window ->
+                                            waitForBases.contains(window.table())
+                                                    ? withOpenGap(window)
+                                                    : window)
+                                    .toList());
+        }
+        stalled = waitForBases;
+        return shown;
     }
 
     private static Window withOpenGap(Window window) {

@@ -37,8 +37,6 @@ import java.util.regex.Pattern;
  * </ul>
  */
 final class Sweep {
-    /** An archivist falls back on the one before if the latest manifest is damaged. */
-    static final int MANIFESTS_KEPT = 2;
 
     private static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
     static final long KEPT_MICROS = TimeUnit.DAYS.toMicros(36);
@@ -98,7 +96,7 @@ final class Sweep {
         if (!trash.hasRoom()) {
             return false;
         }
-        Invariants.check(!draft.isChanged(), "a sweep judges by a published manifest");
+        Invariants.check(!draft.isChanged(), "a sweep judges by a draft that has all its layers");
         boolean isStageDone =
                 switch (stages.element()) {
                     case MANIFESTS -> sweepManifests();
@@ -127,12 +125,7 @@ final class Sweep {
     }
 
     private boolean sweepManifests() throws IOException {
-        Manifests manifests = new Manifests(epoch);
-        for (long number : manifests.numbersAbove(0)) {
-            if (number <= draft.number() - MANIFESTS_KEPT) {
-                trash.add(manifests.nameOf(number));
-            }
-        }
+        new Manifests(epoch).namesUpTo(draft.number() - Manifests.KEPT).forEach(trash::add);
         return true;
     }
 

@@ -8,15 +8,17 @@ import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 
 /**
- * Deletes objects that no manifest needs, a few in each step. Its steps run only while the draft is
- * published, so a deposed archivist deletes nothing that its successor needs. What does not fit
- * into its queues is left to the {@link Sweep}.
+ * Deletes objects that no manifest needs, a few in each step. What it is given waits until the
+ * draft is published, so a deposed archivist deletes nothing that its successor needs. What does
+ * not fit into its queues is left to the {@link Sweep}.
  */
 final class Trash {
     private static final int QUEUED_MAX = 10_000;
@@ -31,6 +33,12 @@ final class Trash {
             new PriorityQueue<>(
                     Comparator.comparingLong(Prefix::dueMicros).thenComparing(Prefix::prefix));
 
+    // What waits for the next manifest. These times count from its publication.
+    private final List<String> heldNames = new ArrayList<>();
+    private final List<Prefix> heldPrefixes = new ArrayList<>();
+
+    private List<Layer> publishedLayers = List.of();
+
     Trash(Epoch epoch, Draft draft) {
         this.epoch = epoch;
         this.draft = draft;
@@ -38,12 +46,12 @@ final class Trash {
 
     /** Returns whether a page of a list would fit. */
     boolean hasRoom() {
-        return names.size() + ObjectStore.LIST_MAX <= QUEUED_MAX;
+        return names.size() + heldNames.size() + ObjectStore.LIST_MAX <= QUEUED_MAX;
     }
 
     void add(String name) {
-        if (names.size() < QUEUED_MAX) {
-            names.add(name);
+        if (names.size() + heldNames.size() < QUEUED_MAX) {
+            heldNames.add(name);
         }
     }
 
@@ -52,14 +60,34 @@ final class Trash {
     }
 
     void add(Layer.Id layer, long graceMicros) {
-        addAll(epoch.prefixOf(layer), graceMicros == 0 ? 0 : draft.retentionMicros() + graceMicros);
+        addAll(epoch.prefixOf(layer), graceMicros);
     }
 
-    /** Deletes the objects with a prefix in the order of their names, from a time on. */
-    void addAll(String prefix, long dueMicros) {
-        if (prefixes.size() < QUEUED_MAX) {
-            prefixes.add(new Prefix(prefix, dueMicros));
+    /** Deletes the objects with a prefix in the order of their names, after a time of grace. */
+    void addAll(String prefix, long graceMicros) {
+        if (prefixes.size() + heldPrefixes.size() < QUEUED_MAX) {
+            heldPrefixes.add(new Prefix(prefix, graceMicros));
         }
+    }
+
+    /** Allows the deletion of all that was added, because the draft is the latest manifest. */
+    void release() {
+        Invariants.check(
+                draft.isPublished(),
+                "objects are deleted by a published manifest",
+                draft.number(),
+                heldNames.size());
+        publishedLayers = List.copyOf(draft.layers());
+        names.addAll(heldNames);
+        for (Prefix held : heldPrefixes) {
+            prefixes.add(
+                    held.dueMicros() == 0
+                            ? held
+                            : new Prefix(
+                                    held.prefix(), draft.retentionMicros() + held.dueMicros()));
+        }
+        heldNames.clear();
+        heldPrefixes.clear();
     }
 
     /** Returns whether there was something to delete. */
@@ -91,18 +119,14 @@ final class Trash {
     }
 
     private void delete(String name) throws IOException {
+
         Invariants.check(
-                !draft.isChanged(),
-                "objects are deleted by a published manifest",
-                name,
-                draft.number());
-        Invariants.check(
-                new Manifests(epoch).numberOf(name).orElse(0L) < draft.number(),
+                new Manifests(epoch).ownerOf(name).orElse(0L) < draft.number(),
                 "the latest manifest stays",
                 name,
                 draft.number());
         Invariants.check(
-                draft.layers().stream()
+                Stream.concat(publishedLayers.stream(), draft.layers().stream())
                         .noneMatch(layer -> name.startsWith(epoch.prefixOf(layer.id()))),
                 "the manifest's layers stay",
                 name,

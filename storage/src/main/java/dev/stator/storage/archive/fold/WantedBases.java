@@ -41,9 +41,9 @@ final class WantedBases {
         return groups;
     }
 
-    /** Returns whether a table's window cannot grow before a base has come. */
-    boolean stalls(TableId table) {
-        return stalledTables.contains(table);
+    /** Returns the tables whose windows cannot grow before a base has come. */
+    Set<TableId> stalledTables() {
+        return stalledTables;
     }
 
     void update(ArchiveAssignment assignment) {

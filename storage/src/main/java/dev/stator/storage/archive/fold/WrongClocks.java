@@ -35,6 +35,9 @@ final class WrongClocks {
     /** An older mark says nothing about its leader's present clock. */
     private static final long MARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
 
+    /** A new group's first time is held against so many of its table's groups, the oldest. */
+    private static final int SIBLINGS_MAX = 64;
+
     private final Draft draft;
     private final Manifest.Head opened;
 
@@ -227,7 +230,8 @@ final class WrongClocks {
         GroupClock clock = chain.clock();
         clock.hasNews = true;
         if (clock.latestMicros == 0) {
-            clock.latestMicros = table.settledTimes().reduce(reading.micros(), Math::min);
+            clock.latestMicros =
+                    table.settledTimesOfFirst(SIBLINGS_MAX).reduce(reading.micros(), Math::min);
         }
         boolean skips = reading.micros() - clock.latestMicros > SHORT_JUMP_MICROS;
         if (skips) {

@@ -60,6 +60,14 @@ public record Manifest(
         return tables.stream().filter(table -> table.id().equals(id)).findFirst();
     }
 
+    public long groupCount() {
+        return tables.stream().mapToLong(table -> table.chains().size()).sum();
+    }
+
+    public Manifest with(List<TableHistory> others) {
+        return new Manifest(head, folded, layers, others, findings, sharing);
+    }
+
     /** Returns when the epoch took in the first of its tables. */
     public long beganMicros() {
         return tables.stream()

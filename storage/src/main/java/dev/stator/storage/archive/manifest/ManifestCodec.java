@@ -91,6 +91,21 @@ final class ManifestCodec {
         return new ManifestCodec(version).manifest(new BinaryReader(bytes));
     }
 
+    static byte[] encodeTables(List<TableHistory> tables) {
+        ManifestCodec codec = new ManifestCodec(2);
+        BinaryWriter out = new BinaryWriter();
+        list(out, tables, table -> codec.write(out, table));
+        return out.toByteArray();
+    }
+
+    static List<TableHistory> decodeTables(byte[] bytes) {
+        ManifestCodec codec = new ManifestCodec(2);
+        BinaryReader in = new BinaryReader(bytes);
+        List<TableHistory> tables = list(in, () -> codec.table(in));
+        in.expectEnd();
+        return tables;
+    }
+
     private Manifest manifest(BinaryReader in) {
         Manifest manifest =
                 new Manifest(

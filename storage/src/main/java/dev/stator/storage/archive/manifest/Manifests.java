@@ -1,6 +1,8 @@
 package dev.stator.storage.archive.manifest;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
@@ -8,24 +10,31 @@ import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The manifests of an epoch in the object store. The content is sealed with the format's version as
  * its place, so an altered version shows as damage and a newer one does not. From version 2 on each
- * has a copy, and either object gives it.
+ * has a copy, and either object gives it. Version 3 is a large manifest of version 2, whose content
+ * is the index of its {@link Sections}.
  *
  * <pre>
  * "STMF"(4) version(4) sealed content (see ManifestCodec)
  * </pre>
  */
 public final class Manifests {
+    /** An archivist falls back on the one before if the latest manifest is damaged. */
+    public static final int KEPT = 2;
+
+    /** A manifest with more groups is large. */
+    public static final int SECTION_GROUPS = 16_384;
+
+    private static final int IN_SECTIONS = 3;
     private static final int MAGIC = 0x53544D46;
 
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
@@ -38,7 +47,12 @@ public final class Manifests {
     private static final Pattern NUMBER =
             Pattern.compile("([0-7][0-9a-f]{15})(" + Pattern.quote(Epoch.COPY) + ")?");
 
+    private static final Pattern PIECE = Pattern.compile("([0-7][0-9a-f]{15})-.*");
+
     private final Epoch epoch;
+    private boolean hasWrittenSections;
+
+    private record Content(int version, Bytes bytes) {}
 
     public Manifests(Epoch epoch) {
         this.epoch = epoch;
@@ -52,25 +66,62 @@ public final class Manifests {
         return prefix() + Epoch.digits(number);
     }
 
+    /** Returns what the names of the objects of a manifest's sections begin with. */
+    public String sectionsPrefixOf(long number) {
+        return nameOf(number) + "-";
+    }
+
+    public boolean hasWrittenSections() {
+        return hasWrittenSections;
+    }
+
     /** Returns the numbers of the manifests above one, in order. */
     public List<Long> numbersAbove(long number) throws IOException {
-        Set<Long> numbers = new TreeSet<>();
-        String after = nameOf(number);
+        return namesAfter(nameOf(number)).stream()
+                .flatMap(name -> numberOf(name).stream())
+                .filter(found -> found > number)
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the names of the manifests up to a number, and of the objects of their sections. */
+    public List<String> namesUpTo(long number) throws IOException {
+        return namesAfter(nameOf(0)).stream()
+                .filter(name -> ownerOf(name).filter(owner -> owner <= number).isPresent())
+                .map(name -> numberOf(name).map(this::nameOf).orElse(name))
+                .distinct()
+                .toList();
+    }
+
+    private List<String> namesAfter(String name) throws IOException {
+        List<String> names = new ArrayList<>();
         List<ObjectStore.Listed> page;
         do {
-            page = epoch.store().list(prefix(), after, ObjectStore.LIST_MAX);
-            for (ObjectStore.Listed object : page) {
-                after = object.name();
-                numberOf(after).filter(found -> found > number).ifPresent(numbers::add);
-            }
+            page =
+                    epoch.store()
+                            .list(
+                                    prefix(),
+                                    names.isEmpty() ? name : names.getLast(),
+                                    ObjectStore.LIST_MAX);
+            page.forEach(object -> names.add(object.name()));
         } while (page.size() == ObjectStore.LIST_MAX);
-        return List.copyOf(numbers);
+        return names;
     }
 
     /** Returns the number of the manifest that an object has, if it has one of this epoch. */
     public Optional<Long> numberOf(String name) {
+        return numberIn(NUMBER, name);
+    }
+
+    /** Returns that number also for an object of a section. */
+    public Optional<Long> ownerOf(String name) {
+        return numberOf(name).or(() -> numberIn(PIECE, name));
+    }
+
+    private Optional<Long> numberIn(Pattern form, String name) {
         Matcher digits =
-                NUMBER.matcher(name.startsWith(prefix()) ? name.substring(prefix().length()) : "");
+                form.matcher(name.startsWith(prefix()) ? name.substring(prefix().length()) : "");
         return digits.matches()
                 ? Optional.of(HexFormat.fromHexDigitsToLong(digits.group(1)))
                 : Optional.empty();
@@ -78,10 +129,17 @@ public final class Manifests {
 
     /** Returns the latest manifest, or empty if there is none above the number. */
     public Optional<Manifest> latestAbove(long number) throws IOException {
+        return latestAbove(number, Optional.empty()).map(Excerpt::manifest);
+    }
+
+    /** Reads of a large manifest only the section of a table, if one is given. */
+    public Optional<Excerpt> latestAbove(long number, Optional<TableId> table) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             List<Long> numbers = numbersAbove(number);
             try {
-                return numbers.isEmpty() ? Optional.empty() : Optional.of(read(numbers.getLast()));
+                return numbers.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(read(numbers.getLast(), table));
             } catch (MissingObjectException _) {
                 // The archivist has published others since the list.
             }
@@ -94,46 +152,56 @@ public final class Manifests {
      * @throws IOException also if a later release has written it
      */
     public Manifest read(long number) throws IOException {
+        return read(number, Optional.empty()).manifest();
+    }
+
+    private Excerpt read(long number, Optional<TableId> table) throws IOException {
+        Content content = contentOf(number).either();
         try {
-            return read(number, "");
-        } catch (IOException first) {
-            try {
-                return read(number, Epoch.COPY);
-            } catch (MissingObjectException _) {
-                throw first;
-            } catch (DamagedObjectException second) {
-                throw first instanceof MissingObjectException ? second : first;
-            } catch (IOException _) {
-                return read(number, ""); // The store may have failed once for each.
-            }
+            return content.version() == IN_SECTIONS
+                    ? sectionsOf(number, content).read(table)
+                    : Excerpt.whole(
+                            ManifestCodec.decode(content.version(), content.bytes().unsafeArray()));
+        } catch (MalformedEncodingException e) {
+            throw malformed(number, e);
+        } catch (MissingObjectException e) {
+            boolean isReplaced = !numbersAbove(number + KEPT - 1).isEmpty();
+            throw isReplaced
+                    ? e
+                    : new DamagedObjectException(nameOf(number), "it lacks " + e.name());
         }
     }
 
     /** Reads each object of a published manifest, and fails as {@link #read} does if one is bad. */
     public void check(long number) throws IOException {
-        if (read(number, "").head().version() >= 2) {
-            try {
-                var _ = read(number, Epoch.COPY);
-            } catch (DamagedObjectException _) {
-                throw new DamagedObjectException(
-                        nameOf(number) + Epoch.COPY, "it is not as it was written");
+        Content content = contentOf(number).read("");
+        if (content.version() >= 2) {
+            contentOf(number).checkCopyOf(nameOf(number));
+        }
+        try {
+            if (content.version() == IN_SECTIONS) {
+                sectionsOf(number, content).check();
+            } else {
+                var _ = ManifestCodec.decode(content.version(), content.bytes().unsafeArray());
             }
+        } catch (MalformedEncodingException e) {
+            throw malformed(number, e);
         }
     }
 
-    private Manifest read(long number, String ending) throws IOException {
-        for (int reads = 1; ; reads++) {
-            try {
-                return readOnce(number, ending);
-            } catch (MissingObjectException | DamagedObjectException e) {
-                if (reads == Epoch.READS) {
-                    throw e;
-                }
-            }
-        }
+    private DamagedObjectException malformed(long number, MalformedEncodingException cause) {
+        return new DamagedObjectException(nameOf(number), "it has " + cause.getMessage());
     }
 
-    private Manifest readOnce(long number, String ending) throws IOException {
+    private Sections sectionsOf(long number, Content index) {
+        return Sections.decode(epoch, sectionsPrefixOf(number), index.bytes().unsafeArray());
+    }
+
+    private StoredTwice<Content> contentOf(long number) {
+        return ending -> readOnce(number, ending);
+    }
+
+    private Content readOnce(long number, String ending) throws IOException {
         String name = nameOf(number);
         ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name + ending));
         if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MAGIC) {
@@ -141,32 +209,44 @@ public final class Manifests {
         }
         int version = bytes.getInt();
         byte[] content = epoch.seal().open(name, version, bytes, CONTENT_BYTES_MAX);
-        if (version < 1 || version > Manifest.VERSION) {
+        if (version < 1 || version > IN_SECTIONS) {
             throw new IOException(
                     "the manifest %s has version %d of the format, and this release reads version %d"
-                            .formatted(name, version, Manifest.VERSION));
+                            .formatted(name, version, IN_SECTIONS));
         }
-        try {
-            return ManifestCodec.decode(version, content);
-        } catch (MalformedEncodingException e) {
-            throw new DamagedObjectException(name, "it has " + e.getMessage());
-        }
+        return new Content(version, Bytes.wrap(content));
     }
 
     /**
      * Publishes a manifest, and returns whether it is the latest. A call that has failed can be
      * repeated. The name alone does not decide, since a successor deletes old manifests.
      */
-    public boolean publish(Manifest manifest) throws IOException {
+    public boolean publish(Manifest manifest, int sectionGroups) throws IOException {
         long number = manifest.head().number();
+        int version = manifest.head().version();
+        if (version < 2 || manifest.groupCount() <= sectionGroups) {
+            byte[] content = ManifestCodec.encode(manifest);
+            if (version < 2 || content.length <= CONTENT_BYTES_MAX) {
+                return create(number, version, content);
+            }
+        }
+        hasWrittenSections = true;
+        Optional<byte[]> index =
+                Sections.store(epoch, sectionsPrefixOf(number), manifest, sectionGroups);
+        return index.isPresent() && create(number, IN_SECTIONS, index.get());
+    }
+
+    public boolean publish(Manifest manifest) throws IOException {
+        return publish(manifest, SECTION_GROUPS);
+    }
+
+    private boolean create(long number, int version, byte[] content) throws IOException {
         String name = nameOf(number);
-        byte[] content = ManifestCodec.encode(manifest);
         if (content.length > CONTENT_BYTES_MAX) {
             throw new IOException(
                     "the manifest %s would have %d bytes, and the format allows %d"
                             .formatted(name, content.length, CONTENT_BYTES_MAX));
         }
-        int version = manifest.head().version();
         byte[] sealed = epoch.seal().seal(name, version, content);
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + sealed.length);
         bytes.putInt(MAGIC).putInt(version).put(sealed);

@@ -66,7 +66,7 @@ public final class Inventory {
     private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
 
     /** A plan has at most so many tables and backups. */
-    private static final int ENTRIES_MAX = 100_000;
+    private static final int ENTRIES_MAX = 2_000_000;
 
     private static final String BEING_CREATED = "it was still being created";
 
@@ -261,7 +261,7 @@ public final class Inventory {
 
     /** Reads the newest records of a range, whatever moment a plan has. */
     private <T> List<T> newest(KeyRange range, Function<Item, T> decode) throws IOException {
-        reader.refresh();
+        reader.refresh(TableId.NONE);
         Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
         if (lsns.isEmpty() && system.isEmpty()) {
             throw new NotInArchiveException(

@@ -424,8 +424,9 @@ public final class OldArchive implements AutoCloseable {
         for (Layer layer : manifest.layers()) {
             layer.parts().forEach(part -> needed.add(epoch.nameOf(layer.id(), part.number())));
         }
+        String sections = new Manifests(epoch).sectionsPrefixOf(manifest.head().number());
         for (String name : overlay.createdNames()) {
-            if (!needed.contains(name)) {
+            if (!needed.contains(name) && !name.startsWith(sections)) {
                 overlay.delete(name);
             }
         }

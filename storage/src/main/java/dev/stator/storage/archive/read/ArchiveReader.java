@@ -6,6 +6,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Excerpt;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public final class ArchiveReader {
     private final Map<GroupId, Located> chains = new HashMap<>();
 
     private long indexedManifest;
+    private TableId indexedFrom = TableId.NONE;
 
     private record Located(TableHistory table, Chain chain) {
         boolean isInDoubt() {
@@ -49,9 +51,17 @@ public final class ArchiveReader {
         this.latest = new LatestManifest(epoch);
     }
 
-    /** Goes on to the latest manifest. It costs one request where there is no newer one. */
-    public void refresh() throws IOException {
-        latest.refresh();
+    /**
+     * Goes on to what the latest manifest has of a table. It costs one request where there is no
+     * newer one.
+     */
+    public void refresh(TableId table) throws IOException {
+        latest.refresh(table);
+    }
+
+    /** Returns what the last {@link #refresh} has read. */
+    public Excerpt excerpt() {
+        return latest.excerpt();
     }
 
     /**
@@ -60,7 +70,7 @@ public final class ArchiveReader {
      * @throws NotRestorableException if neither a window nor a pin has the moment
      */
     public ArchivedItems at(TableId table, KeyRange range, long micros) throws IOException {
-        refresh();
+        refresh(table);
         if (latest.get().head().number() == 0) {
             throw new NotRestorableException(
                     "the archive has no manifest in "
@@ -117,7 +127,8 @@ public final class ArchiveReader {
 
     private Optional<Located> locate(GroupId group) {
         Manifest manifest = latest.get();
-        if (indexedManifest != manifest.head().number()) {
+        if (indexedManifest != manifest.head().number() || !indexedFrom.equals(excerpt().first())) {
+            indexedFrom = excerpt().first();
             indexedManifest = manifest.head().number();
             chains.clear();
             for (TableHistory table : manifest.tables()) {

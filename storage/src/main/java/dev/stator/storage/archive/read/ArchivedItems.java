@@ -73,7 +73,7 @@ public final class ArchivedItems {
             } catch (MissingObjectException | DamagedObjectException e) {
                 // A malformed block leaves its cursor within a version, and the refresh may fail.
                 resume(manifest);
-                latest.refresh();
+                latest.refresh(selection.table());
                 if (latest.get().head().number() == manifest.head().number()) {
                     throw e;
                 }

@@ -1,30 +1,41 @@
 package dev.stator.storage.archive.read;
 
+import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Excerpt;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import java.io.IOException;
+import java.util.Optional;
 
-/** The latest manifest that a reader has seen. */
+/** The latest manifest that a reader has seen, or the section of it that was read last. */
 final class LatestManifest {
     private final Manifests manifests;
-    private Manifest manifest = Manifest.NONE;
+    private Excerpt excerpt = Excerpt.whole(Manifest.NONE);
 
     LatestManifest(Epoch epoch) {
         this.manifests = new Manifests(epoch);
     }
 
     Manifest get() {
-        return manifest;
+        return excerpt.manifest();
+    }
+
+    Excerpt excerpt() {
+        return excerpt;
     }
 
     /** Damage is a passing failure here, because the archivist publishes another manifest. */
-    void refresh() throws IOException {
+    void refresh(TableId table) throws IOException {
+        long known = get().head().number() - (excerpt.covers(table) ? 0 : 1);
         try {
-            manifest = manifests.latestAbove(manifest.head().number()).orElse(manifest);
+            excerpt = manifests.latestAbove(known, Optional.of(table)).orElse(excerpt);
         } catch (DamagedObjectException e) {
             throw new IOException(e.getMessage() + "; the next manifest replaces it", e);
+        }
+        if (!excerpt.covers(table)) {
+            throw new IOException("the latest manifest in " + manifests.prefix() + " is gone");
         }
     }
 }

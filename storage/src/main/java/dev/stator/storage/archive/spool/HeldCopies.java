@@ -3,6 +3,7 @@ package dev.stator.storage.archive.spool;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Digest;
 import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.log.Digests;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The copies of entries that a node has not uploaded, because another node led their group. They
@@ -86,6 +88,7 @@ final class HeldCopies {
     private final ArrayDeque<Held> files = new ArrayDeque<>();
     private volatile Optional<ArchiveOrders.Folded> folded = Optional.empty();
     private volatile List<GroupId> groups = List.of();
+    private final AtomicInteger turn = new AtomicInteger();
 
     HeldCopies(Spool spool) {
         this.spool = spool;
@@ -95,6 +98,7 @@ final class HeldCopies {
     boolean obey(ArchiveOrders orders) {
         boolean isNew = !orders.folded().equals(folded);
         folded = orders.folded();
+        turn.incrementAndGet();
         return isNew;
     }
 
@@ -102,8 +106,12 @@ final class HeldCopies {
         return folded.isPresent();
     }
 
+    /** Returns the groups that the next report asks about. */
     List<GroupId> groups() {
-        return groups;
+        List<GroupId> all = groups;
+        int pages = Math.max(1, Math.ceilDiv(all.size(), ArchiveReport.HELD_MAX));
+        int first = Math.floorMod(turn.get(), pages) * ArchiveReport.HELD_MAX;
+        return all.subList(first, Math.min(all.size(), first + ArchiveReport.HELD_MAX));
     }
 
     void add(Held held) throws IOException {

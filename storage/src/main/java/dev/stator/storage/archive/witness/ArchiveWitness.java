@@ -110,13 +110,16 @@ public final class ArchiveWitness {
         long epoch = orders.epoch();
         if (orders.excludes(read.table())) {
             return Outcome.NOT_ARCHIVED;
-        } else if (epoch == 0 || !orders.names(read.table())) {
+        } else if (epoch == 0 || !(orders.names(read.table()) || orders.omits(read.table()))) {
             return Outcome.BEHIND;
         } else if (awayUntilNanos - clock.getAsLong() > 0) {
             return Outcome.AWAY;
         }
         try {
-            return read(refreshed(epoch, read.isUrgent()), read, collector);
+            ArchiveReader from = refreshed(epoch, read);
+            return orders.omits(read.table()) && from.excerpt().skips(read.table())
+                    ? Outcome.NOT_ARCHIVED
+                    : read(from, read, collector);
         } catch (NotRestorableException e) {
             return Outcome.SUPERSEDED;
         } catch (MissingObjectException | DamagedObjectException e) {
@@ -127,16 +130,17 @@ public final class ArchiveWitness {
         }
     }
 
-    private ArchiveReader refreshed(long epoch, boolean isUrgent) throws IOException {
+    private ArchiveReader refreshed(long epoch, Read read) throws IOException {
         if (reader == null || readEpoch != epoch) {
             reader = readers.apply(epoch);
             readEpoch = epoch;
             refreshedNanos = clock.getAsLong() - MANIFEST_NANOS;
         }
         ArchiveReader present = reader;
-        long keptNanos = isUrgent ? URGENT_MANIFEST_NANOS : MANIFEST_NANOS;
-        if (clock.getAsLong() - refreshedNanos >= keptNanos) {
-            present.refresh();
+        long keptNanos = read.isUrgent() ? URGENT_MANIFEST_NANOS : MANIFEST_NANOS;
+        if (clock.getAsLong() - refreshedNanos >= keptNanos
+                || !present.excerpt().covers(read.table())) {
+            present.refresh(read.table());
             refreshedNanos = clock.getAsLong();
         }
         return present;

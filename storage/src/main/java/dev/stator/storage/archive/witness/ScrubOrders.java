@@ -30,6 +30,11 @@ final class ScrubOrders {
         return last == null ? 0 : last.epoch();
     }
 
+    /** Returns whether only the manifest can tell if the table is archived. */
+    synchronized boolean omits(TableId table) {
+        return last != null && last.omits(table);
+    }
+
     synchronized boolean names(TableId table) {
         return last != null && Collections.binarySearch(last.tables(), table) >= 0;
     }
@@ -39,7 +44,7 @@ final class ScrubOrders {
      * are archived it is a global index, or a table that is younger than the orders.
      */
     synchronized boolean excludes(TableId table) {
-        if (last == null || names(table)) {
+        if (last == null || names(table) || omits(table)) {
             return false;
         } else if (!last.spoolsAll() || table.value() <= knownId) {
             return true;

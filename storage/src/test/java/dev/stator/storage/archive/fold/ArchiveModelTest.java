@@ -113,7 +113,8 @@ class ArchiveModelTest {
                                     100 * SECOND,
                                     (3 + random.nextInt(40)) * SECOND,
                                     random.nextInt(3) * SECOND,
-                                    0));
+                                    0,
+                                    seed % 3 == 0 ? 1 : Manifests.SECTION_GROUPS));
             for (int node = 0; node < TestArchive.NODES; node++) {
                 spools.add(new ArrayDeque<>());
             }
@@ -397,7 +398,7 @@ class ArchiveModelTest {
 
         private void verify(ModelTable table) throws IOException {
             ArchiveReader reader = archive.reader();
-            reader.refresh();
+
             ArchiveStatus status = archive.archivist.status();
             List<Long> numbers =
                     new Manifests(archive.epoch()).numbersAbove(status.manifest().number());
@@ -413,6 +414,7 @@ class ArchiveModelTest {
                 verifyAt(reader, tables.get((int) pin.table().value()), pin.micros(), !hasLosses);
             }
             ModelTable.Group group = any(table.groups);
+            reader.refresh(table.id);
             Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(group.id);
             long lsn = random.nextLong(group.firstLsn, group.lsn() + 1);
             KeyRange range = group.rangeAt(lsn);

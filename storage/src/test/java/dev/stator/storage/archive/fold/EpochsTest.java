@@ -134,17 +134,17 @@ class EpochsTest {
     @Test
     void aManifestOfALaterReleaseIsAnErrorAndNoDamage() {
         String name = manifests.nameOf(1);
-        byte[] sealed = BlockSeal.PLAIN.seal(name, 3, new byte[1]);
+        byte[] sealed = BlockSeal.PLAIN.seal(name, 4, new byte[1]);
         store.replace(
                 name,
                 ByteBuffer.allocate(8 + sealed.length)
                         .putInt(0x53544D46)
-                        .putInt(3)
+                        .putInt(4)
                         .put(sealed)
                         .array());
 
         assertWritesNothing(State.OPENING);
-        assertThat(archive.archivist.status().lastError()).contains("has version 3 of the format");
+        assertThat(archive.archivist.status().lastError()).contains("has version 4 of the format");
     }
 
     @Test

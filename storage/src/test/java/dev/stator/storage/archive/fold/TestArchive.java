@@ -20,6 +20,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectWriter;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -148,8 +149,17 @@ final class TestArchive {
         return archivist.step(assignment(), nowMicros, nowNanos());
     }
 
-    /** Steps until nothing is left to do at this time. */
+    /** Steps until nothing is left to do at this time, and lets pauses pass. */
     ArchiveStatus drain() {
+        ArchiveStatus status = work();
+        for (int i = 0; i < 2 && options.sectionGroups() < Manifests.SECTION_GROUPS; i++) { jumpedMicros -= 30 * SECOND;
+            status = work();
+        }
+        return status;
+    }
+
+    /** Steps until nothing is left to do before the end of a pause. */
+    ArchiveStatus work() {
         ArchiveAssignment assignment = assignment();
         for (int steps = 0; archivist.step(assignment, nowMicros, nowNanos()); steps++) {
             assertThat(steps).as("steps without an end").isLessThan(STEPS_MAX);

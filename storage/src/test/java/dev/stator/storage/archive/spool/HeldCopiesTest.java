@@ -2,17 +2,21 @@ package dev.stator.storage.archive.spool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Digest;
 import dev.stator.core.format.ArchiveRecord.Mark;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveOrders.Folded;
 import dev.stator.core.wire.ArchiveOrders.Reached;
+import dev.stator.core.wire.ArchiveReport;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.log.Digests;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -150,5 +154,24 @@ class HeldCopiesTest extends SpoolFixture {
         assertThat(spool.lostBytes()).isPositive();
         assertThat(uploadedLsns()).isEqualTo(lsns(11, 72));
         assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void manyGroupsTakeTurnsInTheReports() throws IOException {
+        options = new SpoolOptions(true, 1 << 20, 1 << 20, 1 << 24);
+        start();
+        foldedUpTo(0);
+        int count = ArchiveReport.HELD_MAX + 10;
+        for (int i = 0; i < count; i++) {
+            spool.give(new ArchiveRecord.Entry(new GroupId(100 + i), TABLE, 1, List.of()));
+        }
+        passPeriod();
+        Set<GroupId> asked = new HashSet<>();
+        for (int round = 0; round < 2; round++) {
+            foldedUpTo(0);
+            assertThat(uploader.report().heldGroups().size()).isLessThan(count);
+            asked.addAll(uploader.report().heldGroups());
+        }
+        assertThat(asked).hasSize(count);
     }
 }
