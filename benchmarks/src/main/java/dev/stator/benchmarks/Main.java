@@ -4,6 +4,7 @@ import dev.stator.benchmarks.metadata.MemDsCommand;
 import dev.stator.benchmarks.micro.MicroCommand;
 import dev.stator.benchmarks.peers.PeersCommand;
 import dev.stator.benchmarks.peers.VectorsCommand;
+import dev.stator.benchmarks.replicated.ArchiverCommand;
 import dev.stator.benchmarks.replicated.StorageCommand;
 import dev.stator.benchmarks.scale.ScaleCommand;
 import java.util.List;
@@ -30,12 +31,15 @@ public final class Main {
                     case "scale" ->
                             new CommandLine(new ScaleCommand())
                                     .execute(rest.toArray(String[]::new));
+                    case "archiver" ->
+                            new CommandLine(new ArchiverCommand())
+                                    .execute(rest.toArray(String[]::new));
                     case "vectors" ->
                             new CommandLine(new VectorsCommand())
                                     .execute(rest.toArray(String[]::new));
                     default -> {
                         System.err.println(
-                                "usage: micro | storage | memds | peers | scale | vectors [ARGUMENT...]");
+                                "usage: micro | storage | memds | archiver | peers | scale | vectors [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

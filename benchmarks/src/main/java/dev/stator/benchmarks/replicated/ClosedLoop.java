@@ -91,7 +91,7 @@ final class ClosedLoop implements Contender.Outcomes {
         return slice(elapsed, cpuNanos, ended ? 0 : busy.getCount());
     }
 
-    private static long processCpuNanos() {
+    static long processCpuNanos() {
         return java.lang.management.ManagementFactory.getOperatingSystemMXBean()
                         instanceof com.sun.management.OperatingSystemMXBean system
                 ? system.getProcessCpuTime()

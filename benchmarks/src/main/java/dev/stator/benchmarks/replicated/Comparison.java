@@ -56,7 +56,7 @@ record Comparison(List<Kind> kinds, Load load, Path directory, long warmUpMillis
         };
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         List<Path> all;
         try (Stream<Path> paths = Files.walk(directory)) {
             all = paths.sorted((left, right) -> right.compareTo(left)).toList();

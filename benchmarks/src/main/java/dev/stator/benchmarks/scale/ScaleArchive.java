@@ -272,8 +272,7 @@ final class ScaleArchive implements AutoCloseable {
 
     /** Counts what is written of each manifest. */
     private final class Store implements ObjectStore {
-        private static final Pattern MANIFEST =
-                Pattern.compile("/(?:manifests|sections)/([0-9a-f]{16})");
+        private static final Pattern MANIFEST = Pattern.compile("/manifests/([0-9a-f]{16})");
 
         private final ObjectStore objects = new MemoryObjectStore();
 

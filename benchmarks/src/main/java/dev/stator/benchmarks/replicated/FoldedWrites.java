@@ -1,0 +1,224 @@
+package dev.stator.benchmarks.replicated;
+
+import dev.stator.benchmarks.sample.SampleItem;
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveAssignment.Partition;
+import dev.stator.core.wire.ArchiveAssignment.Vouched;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.fold.Archivist;
+import dev.stator.storage.archive.fold.ArchivistOptions;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.log.Digests;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.log.LogObjectWriter;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.CountingObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItem;
+import dev.stator.storage.archive.read.ArchivedItems;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+
+/**
+ * Uploads log objects as spools write them, has an archivist fold, merge and delete them, and reads
+ * the table back. The uploads and the archivist take turns, and only the archivist's time counts.
+ */
+final class FoldedWrites {
+    private static final String CLUSTER = "bench";
+    private static final TableId TABLE = new TableId(1);
+    private static final NodeId NODE = new NodeId(1, 1);
+
+    /** As much as a node gives its archivist at most. */
+    private static final long MEMORY_BYTES = 64 << 20;
+
+    // A spool's blocks have 256 KiB, and its files 8 MiB.
+    private static final int BLOCK_RECORDS = 256;
+    private static final int OBJECT_WRITES = 32 * BLOCK_RECORDS;
+
+    private static final int OBJECTS_PER_TURN = 16;
+
+    /**
+     * @param timesWritten what the archivist has written, as a multiple of the archive's size
+     */
+    record Result(long elapsedNanos, long cpuNanos, double timesWritten) {}
+
+    private final ObjectStore store;
+    private final CountingObjectStore counted;
+    private final Load load;
+    private final Archivist archivist;
+    private final NavigableMap<PlacementKey, Partition> partitions = new TreeMap<>();
+    private final Map<GroupId, Long> lsns = new HashMap<>();
+    private long objects;
+    private long checksum;
+    private long elapsedNanos;
+    private long cpuNanos;
+
+    FoldedWrites(ObjectStore store, Load load, int groups) {
+        this.store = store;
+        this.load = load;
+        counted = new CountingObjectStore(store);
+        archivist =
+                new Archivist(
+                        counted,
+                        BlockSeal.PLAIN,
+                        CLUSTER,
+                        ArchivistOptions.of(MEMORY_BYTES).withGraceMicros(0));
+        for (int i = 0; i < groups; i++) {
+            KeyRange range = KeyRange.segment(i, groups);
+            partitions.put(range.from(), new Partition(new GroupId(1_000L + i), range));
+        }
+    }
+
+    /**
+     * @throws IOException also if the archive does not give what was written
+     */
+    Result run(int writes) throws IOException {
+        mark(nowMicros() - 1);
+        for (long first = 0; first < writes; first += OBJECT_WRITES) {
+            write((int) first, (int) Math.min(writes, first + OBJECT_WRITES));
+            if (objects % OBJECTS_PER_TURN == 0) {
+                fold(0);
+            }
+        }
+        long endMicros = nowMicros();
+        mark(endMicros);
+        fold(0);
+        fold(TimeUnit.MINUTES.toNanos(1)); // Ends the pause after a large manifest.
+        ArchivedItems items =
+                new ArchiveReader(new Epoch(store, BlockSeal.PLAIN, CLUSTER, 1), MEMORY_BYTES)
+                        .at(TABLE, KeyRange.ALL, endMicros);
+        long count = 0;
+        long sum = 0;
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            count++;
+            sum += item.key().hash() * item.item().hashCode();
+        }
+        if (count != writes || sum != checksum) {
+            throw new IOException(
+                    "the archive's " + count + " items are not those that were written");
+        }
+        return new Result(
+                elapsedNanos,
+                cpuNanos,
+                (double) counted.writtenBytes() / archivist.status().manifest().storedBytes());
+    }
+
+    /** Uploads a leader's entries, each for a key of its own, and the digests of two followers. */
+    private void write(int first, int end) throws IOException {
+        List<ArchiveRecord> records = new ArrayList<>();
+        Map<GroupId, ArchiveRecord.Digest> digests = new TreeMap<>();
+        for (int i = first; i < end; i++) {
+            long micros = nowMicros();
+            PlacementKey key = PlacementKey.of(new AttributeValue.S(SampleItem.key(i)));
+            Bytes item =
+                    Bytes.wrap(
+                            StoredItem.of(
+                                            load.item(i % load.itemCount()),
+                                            micros,
+                                            SampleItem.SIZE_BYTES)
+                                    .bytes());
+            GroupId group = Objects.requireNonNull(partitions.floorEntry(key)).getValue().group();
+            records.add(
+                    new ArchiveRecord.Entry(
+                            group,
+                            TABLE,
+                            lsns.merge(group, 1L, Long::sum),
+                            List.of(new Version(key, micros, item))));
+            digests.merge(
+                    group,
+                    Digests.recordOf(records.getLast()),
+                    (last, next) ->
+                            new ArchiveRecord.Digest(
+                                    group,
+                                    TABLE,
+                                    next.lsn(),
+                                    last.entries() + 1,
+                                    Digests.join(last.digest(), next.digest())));
+            checksum += key.hash() * item.hashCode();
+        }
+        records.addAll(digests.values());
+        records.addAll(digests.values());
+        upload(records);
+    }
+
+    private void mark(long micros) throws IOException {
+        for (List<Partition> some :
+                partitions.values().stream()
+                        .gather(Gatherers.windowFixed(OBJECT_WRITES))
+                        .toList()) {
+            upload(
+                    some.stream()
+                            .map(each ->
+                                    new ArchiveRecord.Mark(
+                                            each.group(),
+                                            TABLE,
+                                            lsns.getOrDefault(each.group(), 0L),
+                                            each.range(),
+                                            micros,
+                                            0))
+                            .toList());
+        }
+    }
+
+    private void upload(List<? extends ArchiveRecord> records) throws IOException {
+        LogObjectName name = new LogObjectName(CLUSTER, NODE, 1, ++objects);
+        LogObjectWriter object = new LogObjectWriter(name, BlockSeal.PLAIN);
+        records.stream().gather(Gatherers.windowFixed(BLOCK_RECORDS)).forEach(object::add);
+        var _ = store.create(name.toString(), object.finish());
+    }
+
+    private void fold(long skippedNanos) throws IOException {
+        var table =
+                new ArchiveAssignment.Table(
+                        TABLE, 0, TimeUnit.DAYS.toMillis(1), List.copyOf(partitions.values()));
+        var assignment =
+                new ArchiveAssignment(
+                        new ArchiveAssignment.Claim(1, 1, List.of(1L), true, 0, 0),
+                        List.of(new Vouched(NODE, List.of(new Uploaded(1, objects)))),
+                        List.of(table),
+                        List.of(),
+                        List.of(),
+                        0,
+                        FeatureLevel.HIGHEST,
+                        List.of(),
+                        List.of());
+        cpuNanos -= ClosedLoop.processCpuNanos();
+        boolean hasMore = true;
+        while (hasMore) {
+            long beganNanos = System.nanoTime();
+            hasMore = archivist.step(assignment, nowMicros(), elapsedNanos + skippedNanos);
+            ArchiveStatus status = archivist.status();
+            elapsedNanos += System.nanoTime() - beganNanos;
+            if (!status.lastError().isEmpty() || !status.findings().isEmpty()) {
+                throw new IOException(
+                        "the archiver fails: " + status.lastError() + status.findings());
+            }
+        }
+        cpuNanos += ClosedLoop.processCpuNanos();
+    }
+
+    private static long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    }
+}

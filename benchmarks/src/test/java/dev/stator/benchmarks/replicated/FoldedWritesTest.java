@@ -1,0 +1,16 @@
+package dev.stator.benchmarks.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.storage.archive.objects.MemoryObjectStore;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class FoldedWritesTest {
+    @Test
+    void whatWasFoldedIsReadBack() throws IOException {
+        FoldedWrites.Result result =
+                new FoldedWrites(new MemoryObjectStore(), new Load(1, 100), 7).run(9_000);
+        assertThat(result.timesWritten()).isBetween(1.0, 1.1);
+    }
+}
