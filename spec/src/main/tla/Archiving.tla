@@ -19,7 +19,7 @@ EXTENDS Naturals, Sequences
 
 CONSTANTS
     Moment,        \* 11, 12, ... lie in epoch 1, and 21, 22, ... in epoch 2; 11 exists at first
-    Fault,         \* a subset of {"COPY", "DAMAGE", "DEPOSED"}
+    Fault,         \* a subset of {"COPY", "DAMAGE", "DEPOSED", "LARGE"}
     MaxTenure,
     MaxManifests,  \* of both epochs together
     MaxWeek
@@ -125,7 +125,7 @@ Publish(a) ==
         next == [Begun(known) EXCEPT !.number = @ + 1]
         before == manifest[known.epoch]
         new == IF before.token = a /\ IsInOffice(a) THEN next.needs \ before.needs ELSE {}
-    IN  /\ known.step = "PUBLISH"
+    IN  /\ known.step \in {"PUBLISH", "PAUSED"}
         /\ manifest[1].number + manifest[2].number < MaxManifests
         /\ IF IsLatest(known)
            THEN /\ manifest' = [manifest EXCEPT ![known.epoch] = next]
@@ -136,14 +136,20 @@ Publish(a) ==
                 /\ UNCHANGED <<manifest, cluster, silent>>
         /\ UNCHANGED <<stored, away, week>>
 
+(* After a large manifest, several tasks share the next one.  A tenure's first does not wait.    *)
+AfterChange == IF "LARGE" \in Fault THEN "PAUSED" ELSE "PUBLISH"
+
+Works(known) == known.step \in {"IDLE", "PAUSED"}
+
 (* A task writes its layers, and changes the draft.  What it takes out goes to the trash.        *)
 Change(a, draft) ==
     LET known == archivist[a] IN
-    /\ known.step = "IDLE"
+    /\ Works(known)
     /\ draft # known.draft
+    /\ (draft.layers \ known.draft.layers) \cap known.trash = {}  \* a serial keeps names apart
     /\ manifest[1].number + manifest[2].number < MaxManifests
     /\ archivist' = [archivist EXCEPT
-           ![a].step = "PUBLISH", ![a].draft = draft, ![a].survey = NO_SURVEY,
+           ![a].step = AfterChange, ![a].draft = draft, ![a].survey = NO_SURVEY,
            ![a].trash = @ \cup (known.draft.layers \ draft.layers)]
     /\ stored' = stored \cup (draft.layers \ known.draft.layers)
     /\ UNCHANGED <<cluster, manifest, away, silent, week>>
@@ -196,7 +202,7 @@ Unreadable == NO_SURVEY
 
 Survey(a) ==
     LET known == archivist[a] IN
-    /\ known.step = "IDLE"
+    /\ Works(known)
     /\ known.draft.holds # {}
     /\ \E survey \in {[week |-> week, named |-> In(known.epoch, Named(manifest[Other(known)]))], Unreadable} :
            archivist' = [archivist EXCEPT ![a].survey = survey]
@@ -216,7 +222,7 @@ IsOrphan(known, layer) == layer.manifest <= known.draft.number /\ layer \notin k
 SweepLayers(a) ==
     LET known == archivist[a]
         orphans == {layer \in stored : layer.epoch = known.epoch /\ IsOrphan(known, layer)}
-    IN  /\ known.step = "IDLE"
+    IN  /\ Works(known)
         /\ archivist' = [archivist EXCEPT ![a].trash = @ \cup orphans]
         /\ UNCHANGED <<cluster, manifest, stored, away, silent, week>>
 
