@@ -36,10 +36,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Makes the calls of operators at one node. */
 public record AdminClient(WaitingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
+    private static final String TABLES = "\"Tables\":[";
 
     /**
      * @param json as the node has sent it, also with members that this version does not know
@@ -116,16 +118,32 @@ public record AdminClient(WaitingClient client) {
     /** Returns the archive with the tables of all pages. */
     public Answered<ArchiveCall.Archive> archive() throws IOException, InterruptedException {
         Answered<ArchiveCall.Archive> first = call(new DescribeArchive(false));
-        ArchiveCall.Archive page = first.answer();
-        if (page.lastTable().isEmpty()) {
+        ArchiveCall.Archive all = withAllTables(first.answer());
+        if (first.answer().lastTable().isEmpty()) {
             return first;
         }
+        // One tree of all tables would not fit into a tool's heap.
+        String rest = OperatorCallJson.write(all.with(List.of())).written();
+        int at = rest.indexOf(TABLES) + TABLES.length();
+        return new Answered<>(
+                all,
+                all.tables().stream()
+                        .map(table -> OperatorCallJson.write(table).written())
+                        .collect(
+                                Collectors.joining(
+                                        ",", rest.substring(0, at), rest.substring(at))));
+    }
+
+    /** Adds the tables of the later pages to the first. */
+    public ArchiveCall.Archive withAllTables(ArchiveCall.Archive first)
+            throws IOException, InterruptedException {
+        ArchiveCall.Archive page = first;
         List<ArchiveCall.ArchivedTable> all = new ArrayList<>(page.tables());
         while (page.lastTable().isPresent()) {
             page = ask(new DescribeArchive(false, page.lastTable()));
             all.addAll(page.tables());
         }
-        return new Answered<>(page.with(all), OperatorCallJson.write(page.with(all)).written());
+        return page.with(all);
     }
 
     /** Returns the global tables of all pages. */
@@ -206,7 +224,7 @@ public record AdminClient(WaitingClient client) {
             }
             try {
                 if (judgesArchive) {
-                    health.addArchive(archive().answer());
+                    health.addArchive(withAllTables(ask(new DescribeArchive(false))));
                 }
             } catch (UnsupportedCallException e) {
                 // A cluster of an earlier version has no archive.

@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.admin.JobCall.ListJobs;
@@ -29,7 +30,12 @@ final class ArchiveQuestions {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            return print(client.archive(), asJson, ArchiveTable::of);
+            out.println(
+                    asJson
+                            ? client.archive().json()
+                            : ArchiveTable.of(
+                                    client.withAllTables(client.ask(new DescribeArchive(false)))));
+            return ToolsCommand.OK;
         }
     }
 

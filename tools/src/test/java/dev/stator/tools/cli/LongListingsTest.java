@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.stator.interchange.json.Json;
 import com.sun.net.httpserver.HttpServer;
+import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +36,7 @@ class LongListingsTest {
     private final HttpServer server;
     private final Path directory;
     private final BitSet scrubbed = new BitSet();
+    private volatile int archivedTables;
     private volatile int failsAfter = PARTITIONS;
 
     LongListingsTest(@TempDir Path directory) throws IOException {
@@ -62,7 +63,7 @@ class LongListingsTest {
                     case "ListGroups" -> "'Groups':" + page(after, GROUP);
                     case "ListPartitions" -> "'Partitions':" + page(after, PARTITION);
                     case "ListScrubs" -> "'On':true,'Nodes':[],'Groups':" + page(after, SCRUB);
-                    case "DescribeArchive" -> ARCHIVE;
+                    case "DescribeArchive" -> archivedTables == 0 ? ARCHIVE : archivePage(after);
                     default -> "'Nodes':[]";
                 };
         byte[] body =
@@ -72,6 +73,21 @@ class LongListingsTest {
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
+    }
+
+    private String archivePage(int after) {
+        int last = after + 1_000;
+        String table =
+                "{'Table':'t%d','Account':'1','Days':1,'Earliest':'2026-01-01T00:00:00Z','Latest':'2026-01-02T00:00:00Z','LagSeconds':1,'Gaps':[]}";
+        String tables =
+                IntStream.rangeClosed(after + 1, last)
+                        .mapToObj(table::formatted)
+                        .collect(
+                                Collectors.joining(
+                                        ",",
+                                        "'Location':'l','Tables':[",
+                                        last < archivedTables ? "],'LastTable':" + last : "]"));
+        return ARCHIVE.replace("NONE", "OPEN").replace("'Tables':[]", tables);
     }
 
     private String page(int after, String members) {
@@ -151,5 +167,13 @@ class LongListingsTest {
         List<String> lines = admin(0, "scrub", "--now").lines().toList();
         assertThat(lines.size()).isEqualTo(PARTITIONS + 2);
         assertThat(lines.getLast()).isEqualTo("equal: all copies of 40000 partitions");
+    }
+
+    @Test
+    void theArchiveIsPrintedWithTheTablesOfAllPages() throws Exception {
+        archivedTables = 3_000;
+        assertThat(Json.parse(admin(0, "archive", "--json")).member("Tables").list().size())
+                .isEqualTo(archivedTables);
+        assertThat(admin(0, "archive")).contains("t1 ", "t" + archivedTables);
     }
 }
