@@ -179,6 +179,18 @@ public final class Leases {
         return idleNanos;
     }
 
+    /**
+     * Returns whether a node that is heard answers late, so that more messages may cost a lease.
+     */
+    public boolean isCongested(long nowNanos) {
+        for (PeerLink link : links.values()) {
+            if (link.answersLate() && link.heardWithin(timing.leaseNanos(), nowNanos)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Sends the heartbeats that are due. */
     public void onTick(long nowNanos, BiConsumer<NodeId, NodeMessage> send) {
         for (PeerLink link : links.values()) {

@@ -38,6 +38,7 @@ final class PeerLink {
     private long nextSequence = 1;
     private final long[] sentAtNanos = new long[HEARTBEATS_REMEMBERED];
     private long lastAnswerSeen;
+    private long answeredSequence;
     private long nextAnswerNumber;
     private long nextHeartbeatAtNanos = Long.MIN_VALUE;
 
@@ -117,6 +118,11 @@ final class PeerLink {
     /** Whether the cluster has the node no more, and it is silent: nothing is sent to it. */
     boolean isOver(long silenceNanos, long nowNanos) {
         return former && !heardWithin(silenceNanos, nowNanos);
+    }
+
+    /** Returns whether a heartbeat before the latest one still lacks its answer. */
+    boolean answersLate() {
+        return answeredSequence < nextSequence - 2;
     }
 
     boolean heartbeatDue(long nowNanos) {
@@ -215,6 +221,7 @@ final class PeerLink {
     void takeAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
         long sequence = answer.sequence();
         drop(ceded, sequence);
+        answeredSequence = Math.max(answeredSequence, sequence);
         lastAnswerSeen = Math.max(lastAnswerSeen, answer.number());
         boolean remembered =
                 sequence < nextSequence && sequence >= nextSequence - HEARTBEATS_REMEMBERED;

@@ -398,4 +398,17 @@ class LeasesTest {
         }
         assertThat(exchange(leader, follower, answer(follower, heartbeat(leader)))).isEqualTo(8);
     }
+
+    @Test
+    void lateAnswersOfANodeThatIsHeardShowCongestion() {
+        Leases leader = leases(LEADER, 1);
+        take(leader, answer(leases(FOLLOWER, 1), heartbeat(leader)));
+        now += TIMING.heartbeatNanos();
+        heartbeat(leader);
+        assertThat(leader.isCongested(now)).isFalse();
+        now += TIMING.heartbeatNanos();
+        heartbeat(leader);
+        assertThat(leader.isCongested(now)).isTrue();
+        assertThat(leader.isCongested(now + LEASE)).as("it is down").isFalse();
+    }
 }

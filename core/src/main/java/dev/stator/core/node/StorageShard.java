@@ -347,8 +347,9 @@ public final class StorageShard {
 
     private void watchPeers() {
         if (shard.peers().look(shard.nowNanos(), parts.reports.sender()::catchUp)) {
-            shard.awake().addAll(replicas.all());
+            shard.awake().addAll(replicas.byGroup());
         }
+        shard.awake().sweep(shard.leases().isCongested(shard.nowNanos()));
     }
 
     /** Writes and sends the effects of the events since the last call. */

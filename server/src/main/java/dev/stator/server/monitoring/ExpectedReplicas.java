@@ -30,6 +30,9 @@ final class ExpectedReplicas {
 
     private boolean isSettled;
 
+    /** No replica was missing up to this group, so the next update begins behind it. */
+    private long completeUpTo;
+
     /**
      * Returns how many replicas a node lacks, or empty if that is unknown.
      *
@@ -56,10 +59,11 @@ final class ExpectedReplicas {
     /** Requests another update: this process was cut off, and groups may have been created. */
     void doubt() {
         isSettled = false;
+        completeUpTo = 0;
     }
 
     /**
-     * Lists the groups again. Nothing changes if the control plane does not answer.
+     * Lists the groups again. The counts stay if the control plane does not answer.
      *
      * @param hosted the groups of each node of this process, by its name
      * @param level the feature level that is in force
@@ -69,7 +73,7 @@ final class ExpectedReplicas {
             int level,
             Function<AdminRequest, AdminResponse> controlPlane) {
         Map<String, Set<GroupId>> lacking = new HashMap<>();
-        long after = 0;
+        long after = completeUpTo;
         boolean more = true;
         while (more) {
             // Several nodes in one process are the whole cluster.
@@ -90,6 +94,7 @@ final class ExpectedReplicas {
                     }
                 }
                 after = report.group();
+                completeUpTo = lacking.isEmpty() ? after : completeUpTo;
             }
             more = page.more();
         }

@@ -15,10 +15,14 @@ import java.util.function.Supplier;
 /** Supplies the alarms of a process with the faults of its nodes. One thread calls it. */
 public final class FaultWatch implements Supplier<List<Condition>> {
 
+    /** After a reading, one step goes without the nodes' state for each so many replicas. */
+    private static final int REPLICAS_PER_STEP = 20_000;
+
     private final HealthWatch health;
     private final Consumer<Scrape> others;
     private final MetricRecorder recorder;
     private long readStep = -1;
+    private int stepsToSkip;
     private List<Condition> ofMetrics = List.of();
 
     /**
@@ -54,8 +58,15 @@ public final class FaultWatch implements Supplier<List<Condition>> {
 
     /** While a running node does not give its state, the last conditions still hold. */
     private void read(long second) {
+        if (stepsToSkip > 0) {
+            stepsToSkip--;
+            recorder.record(List.of(), second);
+            return;
+        }
         List<NodeRuntime> running = health.nodes().stream().filter(NodeRuntime::isRunning).toList();
         List<NodeStatus> told = running.stream().flatMap(node -> node.status().stream()).toList();
+        stepsToSkip =
+                told.stream().mapToInt(node -> node.replicas().size()).sum() / REPLICAS_PER_STEP;
         if (told.size() == running.size()) {
             Scrape all = new Scrape();
             ProcessMetrics.addReplicas(all, told);

@@ -30,10 +30,13 @@ public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
 
     /** Returns whether more than half of the voters of a replica's group are heard. */
     boolean hearsQuorumOf(ReplicaStatus replica) {
-        List<Member> voters =
-                replica.configuration().members().stream().filter(Member::votes).toList();
-        return 2 * voters.stream().filter(voter -> hears.test(voter.node())).count()
-                > voters.size();
+        int margin = 0;
+        for (Member member : replica.configuration().members()) {
+            if (member.votes()) {
+                margin += hears.test(member.node()) ? 1 : -1;
+            }
+        }
+        return margin > 0;
     }
 
     /** Returns whether a replica holds its group's lease, or follows a leader that can hold it. */

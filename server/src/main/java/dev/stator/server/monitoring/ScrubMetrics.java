@@ -5,6 +5,7 @@ import dev.stator.core.wire.ScrubReport;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeRuntime;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Metrics of the scrub. Each node tells of the partitions of which it has a replica with items. */
@@ -25,15 +26,11 @@ public final class ScrubMetrics {
         long overdue = reports.stream().filter(ScrubReport::isOverdue).count();
         all.add(Metric.SCRUB_AGE_SECONDS, oldestMillis / MILLIS_PER_SECOND, node);
         all.add(Metric.SCRUB_OVERDUE_PARTITIONS, overdue, node);
+        List<ScrubFinding> findings = new ArrayList<>();
+        reports.forEach(report -> findings.addAll(report.state().findings()));
         for (ScrubFinding.Kind kind : ScrubFinding.Kind.values()) {
-            all.add(Metric.SCRUB_FINDINGS, count(reports, kind), node, Scrape.word(kind));
+            long count = findings.stream().filter(finding -> finding.kind() == kind).count();
+            all.add(Metric.SCRUB_FINDINGS, count, node, Scrape.word(kind));
         }
-    }
-
-    private static long count(List<ScrubReport> reports, ScrubFinding.Kind kind) {
-        return reports.stream()
-                .flatMap(report -> report.state().findings().stream())
-                .filter(finding -> finding.kind() == kind)
-                .count();
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 /** Asks the roles of a running node for their state. It blocks, so no event loop may call it. */
 final class StatusQuery {
 
-    private static final long STATUS_MILLIS_MAX = 500;
+    private static final long STATUS_MILLIS_MAX = 2_000;
 
     private final NodePlan plan;
     private final List<ShardRunner> shards;

@@ -10,6 +10,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,5 +81,25 @@ class ExpectedReplicasTest {
                 });
 
         assertThat(expected.missing("b", upTo(100))).hasValue(1_200);
+    }
+
+    /** While tables are created, the newest groups are always missing. */
+    @Test
+    void groupsThatWereCompleteAreListedAgainOnlyAfterADoubt() {
+        List<Long> pages = new ArrayList<>();
+        Runnable update =
+                () ->
+                        expected.update(
+                                Map.of("b", upTo(2_401)),
+                                FeatureLevel.HEALTH,
+                                request -> {
+                                    pages.add(((AdminRequest.ListGroups) request).after());
+                                    return list(request);
+                                });
+        update.run();
+        update.run();
+        expected.doubt();
+        update.run();
+        assertThat(pages).containsExactly(0L, 1_000L, 2_000L, 2_401L, 0L, 1_000L, 2_000L);
     }
 }

@@ -1,14 +1,15 @@
 package dev.stator.core.node.context;
 
+import dev.stator.replication.GroupId;
 import dev.stator.replication.ReplicationGroup;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the ticks of a shard's replicas. A replica is awake while it has work under way, and
@@ -31,6 +32,9 @@ public final class AwakeReplicas {
      * machine. Then no node would be heard in time, and all would wake again.
      */
     static final int TICKED_MAX = 512;
+
+    /** The replicas that a sweep wakes per tick, however many are awake. */
+    private static final int SWEPT_MIN = 64;
 
     /** A replica, as the schedule sees it. */
     public interface Sleeper {
@@ -55,13 +59,54 @@ public final class AwakeReplicas {
     /** The sleeping replicas, by the time of their alarms. */
     private final NavigableMap<Long, List<Sleeper>> alarms = new TreeMap<>();
 
+    /** What the present sweep has yet to wake, and the sweep that follows it. */
+    private @Nullable NavigableMap<GroupId, ? extends Sleeper> unswept;
+
+    private @Nullable NavigableMap<GroupId, ? extends Sleeper> nextSweep;
+
     /** Wakes a replica. */
     void add(Sleeper replica) {
         awake.add(replica);
     }
 
-    public void addAll(Collection<? extends Sleeper> replicas) {
-        replicas.forEach(awake::add);
+    /**
+     * Wakes all replicas over the next ticks, so that those with work do not queue behind them. The
+     * first one, the system group, never waits for an earlier sweep.
+     *
+     * @param replicas a live view
+     */
+    public void addAll(NavigableMap<GroupId, ? extends Sleeper> replicas) {
+        if (!replicas.isEmpty()) {
+            awake.add(replicas.firstEntry().getValue());
+            nextSweep = replicas;
+        }
+    }
+
+    /**
+     * Wakes the next replicas for {@link #addAll}. Each leader among them writes to its followers.
+     * If heartbeats waited behind all that, the lease would break and the next sweep begin.
+     */
+    public void sweep(boolean isCongested) {
+        if (unswept == null) {
+            unswept = nextSweep;
+            nextSweep = null;
+        }
+        if (unswept == null) {
+            return;
+        }
+        int left = isCongested ? SWEPT_MIN : Math.max(SWEPT_MIN, TICKED_MAX - awake.size());
+        for (var next : unswept.entrySet()) {
+            if (left-- == 0) {
+                unswept = unswept.tailMap(next.getKey(), true);
+                return;
+            }
+            awake.add(next.getValue());
+        }
+        unswept = null;
+    }
+
+    private boolean sweeps() {
+        return unswept != null || nextSweep != null;
     }
 
     /** Removes a dropped replica from the schedule. */
@@ -91,7 +136,7 @@ public final class AwakeReplicas {
 
     /** Returns whether a replica may have to wait for others beyond the next tick. */
     public boolean hasBacklog() {
-        return !candidates.isEmpty() || awake.size() > TICKED_MAX;
+        return !candidates.isEmpty() || awake.size() > TICKED_MAX || sweeps();
     }
 
     /**
@@ -155,7 +200,7 @@ public final class AwakeReplicas {
 
     /** Returns the time until the next tick is needed, or zero if a replica is awake. */
     public long idleNanos(long nowNanos) {
-        if (!awake.isEmpty()) {
+        if (!awake.isEmpty() || sweeps()) {
             return 0;
         }
         return alarms.isEmpty()

@@ -2,9 +2,12 @@ package dev.stator.core.node.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.replication.GroupId;
 import dev.stator.replication.ReplicationGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class AwakeReplicasTest {
@@ -181,5 +184,30 @@ class AwakeReplicasTest {
             awake.tickNow(replica, 1);
         }
         assertThat(campaigning).hasSize(2 * AwakeReplicas.CAMPAIGNS_MAX);
+    }
+
+    @Test
+    void oneWithWorkDoesNotWaitUntilAllHaveWoken() {
+        NavigableMap<GroupId, Replica> all = new TreeMap<>();
+        for (int i = 0; i < 4 * AwakeReplicas.TICKED_MAX; i++) {
+            Replica replica = new Replica();
+            replica.idleNanos = ReplicationGroup.ASLEEP;
+            all.put(new GroupId(i), replica);
+        }
+        awake.addAll(all);
+        Replica busy = idleFor(ReplicationGroup.ASLEEP);
+        awake.sweep(true);
+        awake.onTick(1, true);
+        assertThat(busy.ticks).isOne();
+        assertThat(all.values().stream().mapToInt(replica -> replica.ticks).sum()).isEqualTo(64);
+        awake.addAll(all);
+        all.values().forEach(replica -> replica.ticks = 0);
+        while (awake.idleNanos(2) == 0) {
+            awake.sweep(false);
+            awake.onTick(2, true);
+        }
+        assertThat(all.values())
+                .as("also those that had woken before")
+                .allMatch(replica -> replica.ticks > 0);
     }
 }
