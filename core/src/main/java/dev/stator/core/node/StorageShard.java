@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of a storage node: many replicas with one owner thread, and the leases between that
@@ -70,6 +71,10 @@ public final class StorageShard {
     public void start(Map<Long, StorePosition> positions, long now) {
         shard.beginEvent(now);
         replicas.start(positions);
+    }
+
+    public boolean isStarted() {
+        return replicas.isStarted();
     }
 
     /** Creates a first member of a new group, unless the replica exists or was dropped. */
@@ -152,11 +157,17 @@ public final class StorageShard {
             shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
             replica.storage().onCall(from, call);
-            if (shard.awake().hasBacklog()
-                    && !replica.group().hearsLeader(shard.nowNanos())
-                    && parts.handOver.mayCampaign()) {
-                shard.awake().tickNow(replica, shard.nowNanos());
-            }
+            hurry(replica);
+        }
+    }
+
+    /** Lets a group that is waited for, and has no leader, campaign before the idle ones. */
+    private void hurry(@Nullable HostedReplica replica) {
+        if (replica != null
+                && shard.awake().hasBacklog()
+                && !replica.group().hearsLeader(shard.nowNanos())
+                && parts.handOver.mayCampaign()) {
+            shard.awake().tickNow(replica, shard.nowNanos());
         }
     }
 
@@ -309,6 +320,7 @@ public final class StorageShard {
         shard.leases().onTick(now, this::sendToNode);
         watchPeers();
         parts.handOver.onTick();
+        hurry(replicas.find(GroupId.SYSTEM));
         shard.awake().onTick(now, parts.handOver.mayCampaign());
         shard.logs().onTick(replicas.all(), now);
         shard.pages().onTick(now);

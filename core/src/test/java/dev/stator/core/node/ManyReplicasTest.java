@@ -49,4 +49,17 @@ class ManyReplicasTest extends ShardFixture {
                 now);
         assertThat(replicas().member(last).orElseThrow().campaigns()).isTrue();
     }
+
+    @Test
+    void soDoesTheSystemGroup() {
+        shard.start(Map.of(), 0);
+        for (int id = 400; id >= GroupId.SYSTEM.value(); id--) {
+            shard.host(
+                    new ReplicaDescriptor(
+                            new GroupId(id), id, KeyRange.ALL, replica(B, A, C).members()));
+        }
+        shard.onTick(Timing.DEFAULT.leaseNanos() / 2);
+        shard.onTick(Timing.DEFAULT.leaseNanos() / 2);
+        assertThat(replicas().member(GroupId.SYSTEM).orElseThrow().campaigns()).isTrue();
+    }
 }

@@ -214,6 +214,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 ShardSetup.COLLECTION_BYTES_MAX);
     }
 
+    /** Opening many replicas takes seconds, on a thread that may also be the router's. */
+    public boolean hasOpenedReplicas() {
+        return shards.stream().allMatch(ShardRunner::isStarted);
+    }
+
     /** Starts to take part in the cluster. */
     public void start() {
         if (ended.get()) {

@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Handles a node's HTTP requests according to its roles. Only a router serves clients. Every node
- * answers readiness probes, and is ready under these conditions, unless it has withdrawn:
+ * answers readiness probes, and is ready under these conditions, unless it has withdrawn or is
+ * opening its replicas:
  *
  * <pre>
  * router          a quorum has the list of tables, and a MemDS node has answered once
@@ -63,6 +64,8 @@ record RoleHandler(
             }
         } else if (isWithdrawn.getAsBoolean()) {
             call.fail(new ApiError.ServiceUnavailable("The node has withdrawn"));
+        } else if (!node.hasOpenedReplicas()) {
+            call.fail(new ApiError.ServiceUnavailable("The node is opening its replicas"));
         } else if (isRouter && hasHeardMemDs.get()) {
             routers.handle(call);
         } else if (isRouter) {

@@ -124,6 +124,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     private final Node node;
     private final ShardSetup setup;
     private final EventLoop loop;
+    private volatile boolean isStarted;
     private volatile long logBytes;
     private volatile long snapshotBytes;
     private volatile double clientLoad;
@@ -160,6 +161,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     /** What the logs of its replicas hold, as it was not long ago. By any thread. */
     public long logBytes() {
         return logBytes;
+    }
+
+    public boolean isStarted() {
+        return isStarted;
     }
 
     /** See {@link StorageShard#snapshotBytes}; by any thread. */
@@ -359,6 +364,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public void afterBatch(long nowNanos) {
         shard.flush(nowNanos);
+        if (!isStarted) {
+            isStarted = shard.isStarted();
+        }
         Runnable done = handedOver != null && shard.handOver(nowNanos) ? handedOver : null;
         release();
         if (done != null) {
