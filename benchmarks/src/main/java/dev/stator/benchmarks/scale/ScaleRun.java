@@ -3,7 +3,6 @@ package dev.stator.benchmarks.scale;
 import dev.stator.core.operations.tables.TableQuota;
 import dev.stator.core.wire.AdminMessage.NodeReport;
 import dev.stator.core.wire.ClusterNode;
-import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.ScrubCall;
@@ -155,7 +154,7 @@ final class ScaleRun {
         long partitions = admin.ask(new GroupCall.DescribeHeat("", "", 900)).partitions();
         require(partitions == tables.groups(), "DescribeHeat counts " + partitions + " partitions");
         row("DescribeHeat", "%.0f ms", seconds() * 1e3);
-        admin.ask(new ArchiveCall.DescribeArchive(false));
+        admin.archive();
         row("DescribeArchive", "%.0f ms", seconds() * 1e3);
         admin.client().ask("ListTables", "{}");
         row("ListTables", "%.0f ms a page", seconds() * 1e3);

@@ -19,7 +19,6 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.OrderSpool;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.core.wire.MetadataMessage.AskUsage;
-import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.MadeSplit;
@@ -300,11 +299,7 @@ final class StandIns implements AutoCloseable {
         }
 
         void report() {
-            sender.tellAdmins(
-                    new ContentsCounted(
-                            sender.tellSlice(this).stream()
-                                    .flatMap(route -> contents(route.group()).stream())
-                                    .toList()));
+            sender.tellSlice(this);
             after(REPORT_MILLIS, this::report);
         }
 

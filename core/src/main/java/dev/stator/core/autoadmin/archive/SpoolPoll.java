@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class SpoolPoll {
     static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** While somebody waits, rounds follow each other this closely. */
-    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** While somebody waits, rounds follow each other this closely for each node. */
+    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** An answer that takes longer is ignored. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -72,7 +72,9 @@ final class SpoolPoll {
         rounds.values().removeIf(round -> nowNanos - round.askedNanos() >= ANSWER_NANOS_MAX);
         if (!rounds.isEmpty()
                 && nowNanos - rounds.lastEntry().getValue().askedNanos()
-                        < (hurries ? HURRIED_NANOS : EVERY_NANOS)) {
+                        < (hurries
+                                ? HURRIED_NANOS * context.records().nodes().nodes().size()
+                                : EVERY_NANOS)) {
             return;
         }
         long callId = context.newCallId();

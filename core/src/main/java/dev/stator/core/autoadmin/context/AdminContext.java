@@ -27,6 +27,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
@@ -225,7 +226,7 @@ public final class AdminContext {
 
     /** Returns the node's display name, also for recently removed nodes. */
     public String name(NodeId node) {
-        return names.getOrDefault(node, node.toString());
+        return Objects.requireNonNullElseGet(names.get(node), node::toString);
     }
 
     // ---- Requests of clients

@@ -47,6 +47,11 @@ public final class MemDsFeed {
     /** A push that is not confirmed within this time and a round trip counts as lost. */
     static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /**
+     * Each late answer doubles a node's timeout up to this, and each prompt one halves it again.
+     */
+    static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
     private final Address self;
     private final long term;
     private final Agenda agenda;
@@ -133,7 +138,7 @@ public final class MemDsFeed {
      */
     public void start() {
         isStarted = true;
-        failures.start();
+        failures.tick();
     }
 
     /** Publishes that the table takes requests, in the state of this record. */
@@ -212,6 +217,7 @@ public final class MemDsFeed {
     }
 
     public void tick() {
+        failures.tick();
         listeners.values().forEach(Listener::tick);
     }
 
@@ -235,6 +241,8 @@ public final class MemDsFeed {
         private Cursor slice = Cursor.START;
         private long underWay;
         private long sentAtNanos;
+        private long waitNanos = timeoutNanos;
+        private long lastAnswered;
 
         /**
          * The call identifier of the last push after which the node knew all tables. The next two
@@ -340,8 +348,18 @@ public final class MemDsFeed {
         }
 
         void taken(TablesTaken answer) {
+            boolean isNew = answer.callId() > lastAnswered;
+            lastAnswered = Math.max(lastAnswered, answer.callId());
             if (answer.callId() != underWay) {
+                // The delay may be this auto-admin's own, and then every node would seem away.
+                if (isNew && waitNanos < TIMEOUT_NANOS_MAX) {
+                    waitNanos = Math.min(2 * waitNanos, TIMEOUT_NANOS_MAX);
+                    failures.answered(node);
+                }
                 return;
+            }
+            if (agenda.nowNanos() - sentAtNanos < waitNanos / 4) {
+                waitNanos = Math.max(waitNanos / 2, timeoutNanos);
             }
             underWay = 0;
             failures.answered(node);
@@ -360,7 +378,7 @@ public final class MemDsFeed {
         }
 
         void tick() {
-            if (!idle() && sentAtNanos + timeoutNanos - agenda.nowNanos() <= 0) {
+            if (!idle() && sentAtNanos + waitNanos - agenda.nowNanos() <= 0) {
                 underWay = 0;
             }
             if (idle() && sentAtNanos + INTERVAL_NANOS - agenda.nowNanos() <= 0) {

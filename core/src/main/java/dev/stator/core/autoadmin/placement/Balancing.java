@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -111,10 +113,8 @@ final class Balancing {
     }
 
     private Optional<Move> shed(View view, List<ClusterNode> settled, long nowNanos) {
-        return pairs(settled)
-                .filter(pair ->
-                        view.headroom().isFull(pair.from())
-                                && view.headroom().hasRoom(pair.to(), 0))
+        return pairs(settled, from -> view.headroom().isFull(from.node()))
+                .filter(pair -> view.headroom().hasRoom(pair.to(), 0))
                 .filter(pair ->
                         !shedAtNanos.containsKey(pair.from())
                                 || nowNanos - shedAtNanos.get(pair.from()) >= SHED_EVERY_NANOS)
@@ -136,8 +136,14 @@ final class Balancing {
     }
 
     private List<Move> evened(View view, List<ClusterNode> settled) {
+        Map<String, Integer> fewest = new HashMap<>();
+        settled.forEach(node -> fewest.putIfAbsent(node.zone(), view.load().of(node.node())));
         List<Pair> widest =
-                pairs(settled)
+                pairs(
+                                settled,
+                                from ->
+                                        view.load().of(from.node())
+                                                > fewest.getOrDefault(from.zone(), 0) + 1)
                         .filter(pair ->
                                 pair.isUneven(view.load()) && !shedAtNanos.containsKey(pair.to()))
                         .filter(pair -> view.headroom().mayRelieve(pair.to(), pair.from(), 0))
@@ -185,11 +191,15 @@ final class Balancing {
     }
 
     /** Returns all pairs within a zone, in the order of their targets. */
-    private static Stream<Pair> pairs(List<ClusterNode> nodes) {
+    private static Stream<Pair> pairs(List<ClusterNode> nodes, Predicate<ClusterNode> isSource) {
+        Map<String, List<ClusterNode>> sources =
+                nodes.reversed().stream()
+                        .filter(isSource)
+                        .collect(Collectors.groupingBy(ClusterNode::zone));
         return nodes.stream()
                 .flatMap(to ->
-                        nodes.reversed().stream()
-                                .filter(from -> from.zone().equals(to.zone()) && !from.equals(to))
+                        sources.getOrDefault(to.zone(), List.of()).stream()
+                                .filter(from -> !from.equals(to))
                                 .map(from -> new Pair(from.node(), to.node())));
     }
 }

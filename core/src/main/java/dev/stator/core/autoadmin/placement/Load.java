@@ -29,24 +29,22 @@ final class Load {
     }
 
     /**
-     * Orders nodes by their number of replicas, and then by the number in their rack.
+     * Orders nodes by their number of replicas, and then by the number in their rack. A node
+     * without a rack counts as a rack of its own. The order holds until the next change.
      *
      * @param all the nodes of the cluster
      */
     Comparator<ClusterNode> fewestFirst(List<ClusterNode> all) {
+        Map<List<String>, Integer> racks = new HashMap<>();
         return Comparator.<ClusterNode>comparingInt(node -> of(node.node()))
-                .thenComparingInt(node -> ofRack(node, all));
+                .thenComparingInt(node ->
+                        node.rack().isEmpty()
+                                ? of(node.node())
+                                : racks.computeIfAbsent(
+                                        List.of(node.zone(), node.rack()), _ -> ofRack(node, all)));
     }
 
-    /**
-     * Returns the replicas in the node's rack. A node without a rack counts as a rack of its own.
-     */
     private int ofRack(ClusterNode node, List<ClusterNode> all) {
-        return node.rack().isEmpty()
-                ? of(node.node())
-                : all.stream()
-                        .filter(node::sharesRackWith)
-                        .mapToInt(other -> of(other.node()))
-                        .sum();
+        return all.stream().filter(node::sharesRackWith).mapToInt(other -> of(other.node())).sum();
     }
 }

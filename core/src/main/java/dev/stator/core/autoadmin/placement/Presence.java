@@ -35,7 +35,11 @@ final class Presence implements Succession.Nodes {
      * @return whether a node has become {@linkplain #isAbsent absent} since the last call
      */
     boolean watch() {
-        awaySinceNanos.keySet().removeIf(node -> context.records().nodes().find(node).isEmpty());
+        awaySinceNanos
+                .keySet()
+                .removeIf(node ->
+                        !staying().contains(node)
+                                && context.records().nodes().find(node).isEmpty());
         for (ClusterNode node : all()) {
             if (context.failures().isAway(node.node())) {
                 if (awaySinceNanos.putIfAbsent(node.node(), context.nowNanos()) == null) {

@@ -9,7 +9,9 @@ import dev.stator.replication.Member.Role;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,6 +37,12 @@ final class Succession {
     private final boolean hasStandIns;
     private final Load load;
     private final Headroom headroom;
+
+    /** The map is never iterated. */
+    private final Map<NodeId, ClusterNode> byId = new HashMap<>();
+
+    /** The nodes that may get replicas. */
+    private final List<ClusterNode> takers;
 
     /** The state of the nodes. */
     interface Nodes {
@@ -81,6 +89,8 @@ final class Succession {
         this.hasStandIns = hasStandIns;
         this.load = load;
         this.headroom = headroom;
+        nodes.all().forEach(node -> byId.put(node.node(), node));
+        takers = nodes.all().stream().filter(node -> nodes.mayTake(node.node())).toList();
     }
 
     /** Returns the next change of a group's members; empty if it needs none. */
@@ -257,11 +267,12 @@ final class Succession {
                                 .findFirst());
     }
 
+    private Optional<ClusterNode> find(NodeId node) {
+        return Optional.ofNullable(byId.get(node));
+    }
+
     private Optional<String> zone(Member member) {
-        return nodes.all().stream()
-                .filter(node -> node.node().equals(member.node()))
-                .map(ClusterNode::zone)
-                .findFirst();
+        return find(member.node()).map(ClusterNode::zone);
     }
 
     /**
@@ -270,9 +281,7 @@ final class Succession {
      */
     private Optional<NodeId> placeOf(Member standIn, List<Member> present) {
         NodeId node = standIn.node();
-        boolean mayStore =
-                NodeList.with(NodeRole.STORAGE, nodes.all()).stream()
-                        .anyMatch(known -> known.node().equals(node));
+        boolean mayStore = find(node).filter(known -> known.has(NodeRole.STORAGE)).isPresent();
         if (nodes.isAbsent(node) || nodes.isGivenUp(node) || !mayStore) {
             return successor(standIn, Role.STORAGE, present);
         }
@@ -301,16 +310,12 @@ final class Succession {
     /** Returns the fittest node that is not a member and shares no zone with a staying member. */
     private Optional<NodeId> fittest(
             List<Member> staying, Role role, List<Member> present, Optional<Member> gone) {
-        List<String> zones =
-                nodes.all().stream()
-                        .filter(node -> isAmong(staying, node))
-                        .map(ClusterNode::zone)
-                        .toList();
+        List<String> zones = staying.stream().flatMap(member -> zone(member).stream()).toList();
+        List<NodeId> members = present.stream().map(Member::node).toList();
         List<ClusterNode> free =
-                nodes.all().stream()
-                        .filter(node -> !isAmong(present, node))
-                        .filter(node -> nodes.mayTake(node.node()))
-                        .filter(node -> !zones.contains(node.zone()))
+                takers.stream()
+                        .filter(node ->
+                                !zones.contains(node.zone()) && !members.contains(node.node()))
                         .toList();
         List<ClusterNode> forLogs =
                 role == Role.LOG ? NodeList.with(NodeRole.LOG, free) : List.of();
@@ -323,19 +328,10 @@ final class Succession {
 
     private Comparator<ClusterNode> fittestFirst(Optional<Member> gone) {
         Optional<ClusterNode> failed =
-                gone.map(Member::node)
-                        .filter(nodes::isAway)
-                        .flatMap(away ->
-                                nodes.all().stream()
-                                        .filter(node -> node.node().equals(away))
-                                        .findFirst());
+                gone.map(Member::node).filter(nodes::isAway).flatMap(this::find);
         return Comparator.<ClusterNode, Boolean>comparing(node -> !headroom.hasRoom(node.node(), 0))
                 .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
                 .thenComparing(node -> headroom.strain(node.node()))
                 .thenComparing(load.fewestFirst(nodes.all()));
-    }
-
-    private static boolean isAmong(List<Member> members, ClusterNode node) {
-        return members.stream().anyMatch(member -> member.node().equals(node.node()));
     }
 }

@@ -9,7 +9,9 @@ import dev.stator.model.codec.MalformedEncodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -44,7 +46,8 @@ public record EventList(long version, List<ListedEvent> events) {
      */
     public EventList adding(List<ListedEvent> added, long nowMillis) {
         List<ListedEvent> all = new ArrayList<>(events);
-        added.stream().filter(event -> !events.contains(event)).forEach(all::add);
+        Set<ListedEvent> known = new HashSet<>(events);
+        added.stream().filter(event -> !known.contains(event)).forEach(all::add);
         all.sort(Comparator.comparingLong(ListedEvent::atMillis));
         all.removeIf(event -> nowMillis - event.atMillis() >= KEPT_MILLIS);
         long bytes = all.stream().mapToLong(EventList::sizeBytes).sum();

@@ -6,6 +6,7 @@ import dev.stator.replication.NodeId;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides which nodes are away. The pushes of {@code MemDsFeed} are its heartbeats: every node gets
@@ -20,10 +21,16 @@ public final class FailureDetector {
      */
     private static final long SILENCE_NANOS = MemDs.DENIAL_NANOS * 5 / 4;
 
+    /** Ticks that lie further apart show that auto-admin itself has been silent. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final class Contact {
         private long answeredAtNanos;
         private boolean hasAnswered;
         private boolean stopped;
+
+        /** The part of its silence in which it got no heartbeats. */
+        private long excusedNanos;
 
         Contact(long nowNanos) {
             // The node may have answered the previous auto-admin until a moment ago.
@@ -34,7 +41,10 @@ public final class FailureDetector {
     private final Agenda agenda;
     private final NavigableMap<NodeId, Contact> contacts = new TreeMap<>();
 
+    private long tickedAtNanos;
+
     public FailureDetector(Agenda agenda) {
+        this.tickedAtNanos = agenda.nowNanos();
         this.agenda = agenda;
     }
 
@@ -44,9 +54,21 @@ public final class FailureDetector {
         contacts.keySet().retainAll(nodes);
     }
 
-    /** Called before the first heartbeat. No node could answer until then. */
-    public void start() {
-        contacts.values().forEach(contact -> contact.answeredAtNanos = agenda.nowNanos());
+    /**
+     * Called whenever heartbeats may be sent. A takeover or a pause before it makes no node away.
+     */
+    public void tick() {
+        long now = agenda.nowNanos();
+        long pauseNanos = now - tickedAtNanos;
+        tickedAtNanos = now;
+        if (pauseNanos > PAUSE_NANOS) {
+            contacts.values()
+                    .forEach(contact ->
+                            contact.excusedNanos +=
+                                    Math.min(
+                                            pauseNanos - PAUSE_NANOS / 2,
+                                            now - contact.answeredAtNanos));
+        }
     }
 
     /** Records that the node has answered a heartbeat. */
@@ -55,6 +77,7 @@ public final class FailureDetector {
         if (contact != null) {
             contact.stopped = false;
             contact.hasAnswered = true;
+            contact.excusedNanos = 0;
             contact.answeredAtNanos = agenda.nowNanos();
         }
     }
@@ -78,7 +101,8 @@ public final class FailureDetector {
         Contact contact = contacts.get(node);
         return contact != null
                 && (contact.stopped
-                        || agenda.nowNanos() - contact.answeredAtNanos >= SILENCE_NANOS);
+                        || agenda.nowNanos() - contact.answeredAtNanos - contact.excusedNanos
+                                >= SILENCE_NANOS);
     }
 
     /** Returns whether the node has answered after the given time. */

@@ -6,7 +6,6 @@ import dev.stator.core.node.replica.SplitPoints;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Contents;
-import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.core.wire.SplitMessage.Verdict;
@@ -14,7 +13,6 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +58,7 @@ final class Census {
     private final NavigableMap<GroupId, PlacementKey> oversized = new TreeMap<>();
     private @Nullable Walk walk;
     private GroupId lastWalked = START;
-    private GroupId lastTold = START;
+
     private GroupId lastOversized = START;
     private long nextPageNanos;
 
@@ -343,19 +341,5 @@ final class Census {
                         .toList();
         lastOversized = told.size() < OVERSIZED_MAX ? START : told.getLast().group();
         return told;
-    }
-
-    /** Returns the next slice of the counts. */
-    ContentsCounted nextCounted() {
-        int size = RouteReporter.sliceGroups(counted.size());
-        List<GroupContents> slice = new ArrayList<>();
-        for (Counted each : counted.tailMap(lastTold, false).values()) {
-            if (slice.size() == size) {
-                break;
-            }
-            slice.add(each.contents());
-        }
-        lastTold = slice.size() < size ? START : slice.getLast().group();
-        return new ContentsCounted(slice);
     }
 }

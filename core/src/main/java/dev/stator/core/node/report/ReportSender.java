@@ -104,6 +104,7 @@ public final class ReportSender {
         memDsNodes = ids(NodeList.with(NodeRole.MEMDS, present));
         storageNodes = ids(NodeList.with(NodeRole.STORAGE, present));
         catchingUp.keySet().retainAll(nodes);
+        routes.shareWith(storageNodes.size());
         chooseAdmins();
     }
 
@@ -200,14 +201,14 @@ public final class ReportSender {
         if (!told.isEmpty()) {
             send.accept(Address.admin(node), new PushRoutes(told));
             if (isAdmin) {
-                send.accept(
-                        Address.admin(node),
-                        new ContentsCounted(
-                                told.stream()
-                                        .flatMap(route -> source.contents(route.group()).stream())
-                                        .toList()));
+                send.accept(Address.admin(node), counted(told, source));
             }
         }
+    }
+
+    private static ContentsCounted counted(List<GroupRoute> told, Source source) {
+        return new ContentsCounted(
+                told.stream().flatMap(route -> source.contents(route.group()).stream()).toList());
     }
 
     /** Sends what is repeated each second, and returns the routes of the slice. */
@@ -227,6 +228,7 @@ public final class ReportSender {
                                                 route.ballotRound(),
                                                 source.missingEntries(route.group())))
                                 .toList()));
+        tellAdmins(counted(slice.routes(), source));
         tellReplicas();
         routes.find(GroupId.SYSTEM).ifPresent(route -> tell(nodes, new PushRoutes(List.of(route))));
         new TreeMap<>(catchingUp).forEach((node, after) -> tellPart(node, after, source));

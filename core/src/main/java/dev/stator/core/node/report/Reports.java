@@ -119,7 +119,7 @@ public final class Reports {
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
             List<GroupRoute> slice = sender.tellSlice(new Replicas(replicas));
-            sender.tellAdmins(census.nextCounted());
+
             tellFindings();
             leaderships.look(
                     led(slice, replicas).stream().map(LeadershipReturn::led).toList(), nowNanos);

@@ -25,6 +25,9 @@ public final class RouteReporter {
      */
     static final int SLICE_GROUPS = 64;
 
+    /** Many nodes send smaller slices, so that a receiver gets about so many groups a second. */
+    private static final int RECEIVED_GROUPS = 2_048;
+
     /** The most slices that cover all groups. With more groups the slices grow. */
     private static final int SLICES_MAX = 180;
 
@@ -35,6 +38,7 @@ public final class RouteReporter {
     private final TreeMap<GroupId, GroupRoute> news = new TreeMap<>();
     private GroupId routesTold = START;
     private GroupId replicasTold = START;
+    private int sliceGroupsMin = SLICE_GROUPS;
 
     /** Records that this node leads the group, or that the group's members have changed. */
     public void leads(GroupRoute route) {
@@ -86,8 +90,12 @@ public final class RouteReporter {
         return !news.isEmpty();
     }
 
-    static int sliceGroups(int all) {
-        return Math.max(SLICE_GROUPS, all / SLICES_MAX + 1);
+    void shareWith(int nodes) {
+        sliceGroupsMin = Math.min(SLICE_GROUPS, RECEIVED_GROUPS / Math.max(1, nodes));
+    }
+
+    private int sliceGroups(int all) {
+        return Math.max(sliceGroupsMin, all / SLICES_MAX + 1);
     }
 
     /** Returns the routes that have changed since the last call, if any. */

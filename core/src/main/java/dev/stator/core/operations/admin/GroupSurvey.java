@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -95,7 +96,7 @@ final class GroupSurvey {
         List<Replica> members = new ArrayList<>();
         for (ReplicaReport.MemberLag lag : leader.leading().members()) {
             NodeId id = lag.member().node();
-            String node = names.getOrDefault(id, id.toString());
+            String node = Objects.requireNonNullElseGet(names.get(id), id::toString);
             ReplicaState state = ownState(group, node, lag.member().role());
             ReplicaReport own = replicas.get(new Place(group, node));
             boolean keepsUp =

@@ -295,4 +295,18 @@ class MemDsFeedTest {
                 .hasSize(12)
                 .allMatch(envelope -> bytes(envelope) < 100);
     }
+
+    @Test
+    void aNodeWhoseAnswersAreAllLateGetsMoreTime() {
+        TableDescriptor table = active("small", 1, 3);
+        publish(table);
+        for (int round = 0; round < 2; round++) {
+            int answers = network.size();
+            deliver(answers);
+            pass(MemDsFeed.TIMEOUT_NANOS + ROUND_TRIP_NANOS);
+            deliver(answers);
+        }
+
+        assertThat(feed.isTold(table.id())).isTrue();
+    }
 }

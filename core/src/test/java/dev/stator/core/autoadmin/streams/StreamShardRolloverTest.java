@@ -215,7 +215,7 @@ class StreamShardRolloverTest {
         for (int millis = 0; millis < SHARD_MILLIS + LATE_MILLIS; millis += 100) {
             world.transmitted.clear();
             world.run(100);
-            most = Math.max(most, askedToEnd().size());
+            most = Math.max(most, (int) askedToEnd().count());
         }
         assertThat(most).isEqualTo(StreamShardRollover.ASKED_MAX);
 

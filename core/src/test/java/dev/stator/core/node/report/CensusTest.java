@@ -164,9 +164,9 @@ class CensusTest {
             put(i, item);
         }
         pass(2);
-        assertThat(census.nextCounted().groups()).as("not counted to the end yet").isEmpty();
+        assertThat(counted()).as("not counted to the end yet").isEmpty();
         pass(2);
-        assertThat(census.nextCounted().groups())
+        assertThat(counted())
                 .containsExactly(
                         new GroupContents(
                                 group.id, 1, new Contents(300, bytes), new LinkedHashMap<>()));
@@ -197,7 +197,7 @@ class CensusTest {
         put(1, item(1, 10));
         pass(5);
         assertThat(pages.scans).isEqualTo(3);
-        assertThat(census.nextCounted().groups().getFirst().items().itemCount()).isEqualTo(1);
+        assertThat(counted().getFirst().items().itemCount()).isEqualTo(1);
     }
 
     @Test
@@ -207,13 +207,13 @@ class CensusTest {
         tick();
         group.leads = false;
         endScans();
-        assertThat(census.nextCounted().groups()).isEmpty();
+        assertThat(counted()).isEmpty();
         group.leads = true;
         group.ballotRound = 2;
         pass(2);
-        assertThat(census.nextCounted().groups().getFirst().ballotRound()).isEqualTo(2);
+        assertThat(counted().getFirst().ballotRound()).isEqualTo(2);
         census.forget(group.id);
-        assertThat(census.nextCounted().groups()).isEmpty();
+        assertThat(counted()).isEmpty();
     }
 
     @Test
@@ -222,17 +222,17 @@ class CensusTest {
         store.put(new byte[] {1}, new byte[] {1, 2, 3});
         pass(1);
         assertThat(group.damage).hasSize(1);
-        assertThat(census.nextCounted().groups()).as("the count goes on").hasSize(1);
+        assertThat(counted()).as("the count goes on").hasSize(1);
         census.forget(group.id);
         store.clear();
         pages.damaged = true;
         group.appliedLsn++;
         pass(1);
         assertThat(group.damage).hasSize(2).contains("a bad block");
-        assertThat(census.nextCounted().groups()).isEmpty();
+        assertThat(counted()).isEmpty();
         pages.damaged = false;
         pass(1);
-        assertThat(census.nextCounted().groups()).hasSize(1);
+        assertThat(counted()).hasSize(1);
     }
 
     @Test
@@ -246,25 +246,14 @@ class CensusTest {
         byte[] value = StoredItem.of(entry, 1, ItemSize.of(entry)).bytes();
         store.put(StoreRange.after(ENTRIES), value);
         pass(1);
-        assertThat(census.nextCounted().groups()).isEmpty();
+        assertThat(counted()).isEmpty();
         pass(2);
-        GroupContents counted = census.nextCounted().groups().getFirst();
+        GroupContents counted = counted().getFirst();
         assertThat(counted.items().itemCount()).isEqualTo(2);
         assertThat(counted.localIndexes())
                 .containsExactly(
                         Map.entry("by-v", new Contents(1, ItemSize.of(entry))),
                         Map.entry("by-w", Contents.NONE));
-    }
-
-    @Test
-    void everyGroupIsToldSliceBySlice() {
-        for (int i = 1; i <= RouteReporter.SLICE_GROUPS + 1; i++) {
-            group(i);
-        }
-        pass(RouteReporter.SLICE_GROUPS + 1);
-        assertThat(census.nextCounted().groups()).hasSize(RouteReporter.SLICE_GROUPS);
-        assertThat(census.nextCounted().groups()).hasSize(1);
-        assertThat(census.nextCounted().groups()).hasSize(RouteReporter.SLICE_GROUPS);
     }
 
     @Test
@@ -282,5 +271,9 @@ class CensusTest {
                 .satisfies(finding -> assertThat(finding.key()).contains(PlacementKey.atHash(100)));
         census.forget(group.id);
         assertThat(census.oversized()).isEmpty();
+    }
+
+    private List<GroupContents> counted() {
+        return groups.keySet().stream().flatMap(id -> census.contents(id).stream()).toList();
     }
 }

@@ -81,7 +81,7 @@ class ReportSenderTest implements ReportSender.Source {
 
         assertThat(toldOf(300, Address::admin)).containsExactly(0, 1, 2);
         assertThat(toldOf(300, Address::memDs)).hasSize(ReportSender.MEMDS_NODES_MAX);
-        assertThat(sent).hasSizeLessThan(20);
+        assertThat(sent).hasSizeLessThan(23);
     }
 
     @Test
@@ -129,12 +129,13 @@ class ReportSenderTest implements ReportSender.Source {
         assertThat(routesTo(Address.admin(node(20)))).hasSize(10_000);
         assertThat(
                         sent.stream()
-                                .mapToInt(each ->
+                                .filter(each -> each.to().node().equals(node(20)))
+                                .flatMap(each ->
                                         each.message() instanceof ContentsCounted(var all)
-                                                ? all.size()
-                                                : 0)
-                                .sum())
-                .isEqualTo(10_000);
+                                                ? all.stream()
+                                                : Stream.<GroupContents>empty())
+                                .distinct())
+                .hasSize(10_000);
         assertThat(toldOf(30, Address::admin)).containsExactly(0, 1, 20);
     }
 

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.manifest.Chain;
 import dev.stator.storage.archive.manifest.Losses;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What auto-admin is told of a manifest. */
 final class Published {
+    /** The reports that {@link #isAheadOf} has passed. The map is never iterated. */
+    private final Map<NodeId, Vouched> notAhead = new HashMap<>();
+
     /** Has no tables, which would take much of the heap. */
     private final Manifest manifest;
 
@@ -139,6 +143,9 @@ final class Published {
      */
     boolean isAheadOf(List<Vouched> nodes) {
         for (Vouched node : nodes) {
+            if (node.equals(notAhead.get(node.node()))) {
+                continue;
+            }
             List<Uploaded> runs = new ArrayList<>(node.runs());
             if (!runs.isEmpty()) {
                 runs.add(new Uploaded(runs.removeLast().run(), Long.MAX_VALUE));
@@ -146,6 +153,7 @@ final class Published {
             if (summary.isAheadOf(node.node(), runs)) {
                 return true;
             }
+            notAhead.put(node.node(), node);
         }
         return false;
     }
