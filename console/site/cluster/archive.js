@@ -63,7 +63,7 @@ export function archiveWarnings({ State, LostBackups = 0, LostWindows = 0 }) {
 }
 
 export default function ArchivePage() {
-  const archive = useAnswer('DescribeArchive', {}, 2 * REFRESH_MILLIS);
+  const archive = useAnswer('DescribeArchive', { StartAfter: 0 }, 2 * REFRESH_MILLIS);
   return html`${heading('Archive', archive.value?.Location ?? 'Stores backups and the changes for point-in-time recovery.')}
   ${shown(archive, (answer) => {
     const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);

@@ -59,7 +59,7 @@ export default function Overview() {
   const [seconds, setSeconds] = useState(SPANS[0][0]);
   const nodes = useNodes();
   const alarms = useAnswer('ListAlarms');
-  const archive = useAnswer('DescribeArchive', {}, 6 * REFRESH_MILLIS);
+  const archive = useAnswer('DescribeArchive', { StartAfter: 0 }, 6 * REFRESH_MILLIS);
   const traffic = useAvailability(seconds, { Subjects: 0 });
   const canaries = useCanaries();
   const firing = alarms.value?.Alarms ?? [];

@@ -25,6 +25,9 @@ public record ArchiveListing(
         @Tail(since = FeatureLevel.LARGE_ARCHIVES) Optional<Long> lastTable) {
     public static final int TABLES_MAX = 2_000;
 
+    /** The most tables for a caller that has asked for no page. */
+    public static final int UNPAGED_TABLES_MAX = 40_000;
+
     public ArchiveListing {
         tables = List.copyOf(tables);
         nodes = List.copyOf(nodes);

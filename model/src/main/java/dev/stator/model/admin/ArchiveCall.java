@@ -12,7 +12,8 @@ import java.util.Optional;
 public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     /**
      * @param checkObjects whether the archivist is to check all objects now
-     * @param startAfter the {@code lastTable} of the page before
+     * @param startAfter the {@code lastTable} of the page before, or zero for the first page. A
+     *     caller that knows no pages gets as many tables as fit into a message
      */
     @Tag(
             value = {32, 171},
@@ -20,6 +21,9 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     record DescribeArchive(
             @Default("false") boolean checkObjects, @Tail(since = 10) Optional<Long> startAfter)
             implements ArchiveCall<Archive>, ForwardedCall {
+        public static final DescribeArchive FIRST_PAGE =
+                new DescribeArchive(false, Optional.of(0L));
+
         public DescribeArchive(boolean checkObjects) {
             this(checkObjects, Optional.empty());
         }

@@ -117,7 +117,7 @@ public record AdminClient(WaitingClient client) {
 
     /** Returns the archive with the tables of all pages. */
     public Answered<ArchiveCall.Archive> archive() throws IOException, InterruptedException {
-        Answered<ArchiveCall.Archive> first = call(new DescribeArchive(false));
+        Answered<ArchiveCall.Archive> first = call(DescribeArchive.FIRST_PAGE);
         ArchiveCall.Archive all = withAllTables(first.answer());
         if (first.answer().lastTable().isEmpty()) {
             return first;
@@ -224,7 +224,7 @@ public record AdminClient(WaitingClient client) {
             }
             try {
                 if (judgesArchive) {
-                    health.addArchive(withAllTables(ask(new DescribeArchive(false))));
+                    health.addArchive(withAllTables(ask(DescribeArchive.FIRST_PAGE)));
                 }
             } catch (UnsupportedCallException e) {
                 // A cluster of an earlier version has no archive.

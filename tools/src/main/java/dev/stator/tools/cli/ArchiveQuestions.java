@@ -34,7 +34,7 @@ final class ArchiveQuestions {
                     asJson
                             ? client.archive().json()
                             : ArchiveTable.of(
-                                    client.withAllTables(client.ask(new DescribeArchive(false)))));
+                                    client.withAllTables(client.ask(DescribeArchive.FIRST_PAGE))));
             return ToolsCommand.OK;
         }
     }

@@ -346,12 +346,18 @@ final class ArchiveControl {
         Optional<ArchiveStatus> status = status();
         Optional<ArchiveStatus> confirmed = confirmed();
         List<ArchiveAssignment.Table> rest =
-                startAfter.map(TableId::new).map(tables.all()::after).orElse(tables.all());
+                startAfter
+                        .filter(id -> id != 0)
+                        .map(TableId::new)
+                        .map(tables.all()::after)
+                        .orElse(tables.all());
+        int tablesMax =
+                startAfter.isPresent()
+                        ? ArchiveListing.TABLES_MAX
+                        : ArchiveListing.UNPAGED_TABLES_MAX;
         boolean hasMore =
-                context.records().level() >= FeatureLevel.LARGE_ARCHIVES
-                        && rest.size() > ArchiveListing.TABLES_MAX;
-        List<ArchiveAssignment.Table> page =
-                hasMore ? rest.subList(0, ArchiveListing.TABLES_MAX) : rest;
+                context.records().level() >= FeatureLevel.LARGE_ARCHIVES && rest.size() > tablesMax;
+        List<ArchiveAssignment.Table> page = hasMore ? rest.subList(0, tablesMax) : rest;
         long checkServed = status.map(told -> told.check().demandServed()).orElse(0L);
         return new ArchiveListing(
                 port.location(),

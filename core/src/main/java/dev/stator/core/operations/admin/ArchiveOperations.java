@@ -8,6 +8,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.table.TableId;
@@ -37,7 +38,12 @@ public final class ArchiveOperations {
             BiConsumer<ArchiveListing, ArchiveCall.Losses> then) {
         ControlPlane.forward(
                 context,
-                ForwardedCalls.request(call, context),
+                ForwardedCalls.request(
+                        call.startAfter().equals(Optional.of(0L))
+                                        && context.featureLevel() < FeatureLevel.LARGE_ARCHIVES
+                                ? new ArchiveCall.DescribeArchive(call.checkObjects())
+                                : call,
+                        context),
                 AdminResponse.Archive.class,
                 told ->
                         ForwardedCalls.ask(

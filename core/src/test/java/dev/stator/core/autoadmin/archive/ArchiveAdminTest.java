@@ -557,7 +557,10 @@ class ArchiveAdminTest {
         assertThat(port(NODE_B).orders.tables())
                 .hasSize(ArchiveOrders.TABLES_MAX)
                 .endsWith(new TableId(count));
-        ArchiveListing first = listing(false);
+        assertThat(listing(false).tables()).as("for a caller without pages").hasSize(count + 1);
+        ArchiveListing first =
+                ((AdminResponse.Archive) world.ask(new ForwardedRead(DescribeArchive.FIRST_PAGE)))
+                        .archive();
         assertThat(first.tables()).hasSize(count);
         var next =
                 (AdminResponse.Archive)
