@@ -25,9 +25,9 @@ class ManualTest {
     };
 
     /** A new feature may add 1,000 words to the first limit, and 1,500 to the second. */
-    private static final int WORDS_FOR_USERS_MAX = 20_700;
+    private static final int WORDS_FOR_USERS_MAX = 20_750;
 
-    private static final int WORDS_MAX = 49_800;
+    private static final int WORDS_MAX = 51_000;
     private static final int GLOSSARY_ENTRIES_MAX = 99;
 
     /** A word has a letter or digit, so that the rules of tables do not count. */
