@@ -152,7 +152,8 @@ final class TestArchive {
     /** Steps until nothing is left to do at this time, and lets pauses pass. */
     ArchiveStatus drain() {
         ArchiveStatus status = work();
-        for (int i = 0; i < 2 && options.sectionGroups() < Manifests.SECTION_GROUPS; i++) { jumpedMicros -= 30 * SECOND;
+        for (int i = 0; i < 2 && options.sectionGroups() < Manifests.SECTION_GROUPS; i++) {
+            jumpedMicros -= 30 * SECOND;
             status = work();
         }
         return status;
