@@ -53,7 +53,19 @@ public final class TableAdmin {
     }
 
     public void describe(AdminRequest.DescribeAccess request, Consumer<AdminResponse> reply) {
-        reader.describe(request, context.redirectedAtEnd(reply));
+        if (!context.records().isLoaded()) {
+            Consumer<AdminResponse> once = context.redirectedAtEnd(reply);
+            Runnable read = () -> reader.describe(request, once);
+            context.records().confirm(read, read); // A new leader does not serve at once.
+            return;
+        }
+        context.answerAsLeader(
+                () ->
+                        context.tables()
+                                .find(request.accountId(), request.tableName())
+                                .map(TableRecord::access)
+                                .orElse(AdminResponse.Access.MISSING),
+                reply);
     }
 
     public void list(AdminRequest.ListTables request, Consumer<AdminResponse> reply) {
