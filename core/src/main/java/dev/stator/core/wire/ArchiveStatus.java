@@ -2,6 +2,7 @@ package dev.stator.core.wire;
 
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.generator.Tag;
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -36,9 +37,6 @@ public record ArchiveStatus(
         Check check,
         ArchivedMoments moments) {
     public static final int FINDINGS_MAX = 100;
-
-    /** Operators are told of so many wanted bases at most. */
-    private static final int LISTED_BASES_MAX = 10_000;
 
     public ArchiveStatus(
             long epoch,
@@ -125,7 +123,7 @@ public record ArchiveStatus(
                 manifest,
                 List.of(),
                 findings,
-                wantedBases.subList(0, Math.min(wantedBases.size(), LISTED_BASES_MAX)),
+                wantedBases.subList(0, Math.min(wantedBases.size(), ArchiveCall.WANTED_BASES_MAX)),
                 check);
     }
 

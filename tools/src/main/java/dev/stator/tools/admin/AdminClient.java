@@ -141,6 +141,10 @@ public record AdminClient(WaitingClient client) {
         List<ArchiveCall.ArchivedTable> all = new ArrayList<>(page.tables());
         while (page.lastTable().isPresent()) {
             page = ask(new DescribeArchive(false, page.lastTable()));
+            if (page.state() != first.state()) {
+                throw new IOException(
+                        "the state of the archive has changed while it was listed: try again");
+            }
             all.addAll(page.tables());
         }
         return page.with(all);

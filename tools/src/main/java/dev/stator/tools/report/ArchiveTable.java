@@ -1,5 +1,6 @@
 package dev.stator.tools.report;
 
+import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.ArchiveEpoch;
 import dev.stator.model.admin.ArchiveCall.ArchiveFinding;
@@ -83,7 +84,12 @@ public final class ArchiveTable {
                                 Problem.counted(status.layers(), "file")));
         status.checked().ifPresent(time -> lines.add("all objects were checked at " + time));
         if (status.wantedBases() > 0) {
-            lines.add("full copies of partitions to be taken: " + status.wantedBases());
+            lines.add(
+                    "full copies of partitions to be taken: "
+                            + status.wantedBases()
+                            + (status.wantedBases() == ArchiveCall.WANTED_BASES_MAX
+                                    ? " or more"
+                                    : ""));
         }
     }
 

@@ -29,8 +29,8 @@ final class BaseOrders {
     /** For how long a node must have reported no work on a base before it is ordered again. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** So many orders stand at a time, and a tick looks at so many of the wanted groups. */
-    static final int ORDERS_MAX = 2_048;
+    /** A tick looks at so many of the wanted groups. More orders are examined once a second. */
+    static final int EXAMINED_MAX = 2_048;
 
     private static final class Order {
         private final NodeId node;
@@ -55,6 +55,7 @@ final class BaseOrders {
     private final NavigableMap<GroupId, Order> orders = new TreeMap<>();
     private final Map<NodeId, List<ArchiveOrders.Base>> byNode = new TreeMap<>();
     private int nextWanted;
+    private long examinedAtNanos;
 
     BaseOrders(AdminContext context, SpoolPoll poll, long term) {
         this.context = context;
@@ -64,14 +65,19 @@ final class BaseOrders {
 
     /** Returns whether a new order was made. */
     boolean advance(ArchiveStatus status) {
+        if (orders.size() > EXAMINED_MAX
+                && context.nowNanos() - examinedAtNanos < SpoolPoll.EVERY_NANOS) {
+            return false;
+        }
+        examinedAtNanos = context.nowNanos();
         orders.keySet().removeIf(group -> !status.wantsBase(group));
         orders.entrySet().removeIf(entry -> hasFailed(entry.getKey(), entry.getValue(), status));
         Map<NodeId, Integer> counts = new TreeMap<>();
         orders.values().forEach(order -> counts.merge(order.node, 1, Integer::sum));
         int before = orders.size();
         List<GroupId> wanted = status.wantedBases();
-        int end = Math.min(wanted.size(), nextWanted + ORDERS_MAX);
-        while (nextWanted < end && orders.size() < ORDERS_MAX) {
+        int end = Math.min(wanted.size(), nextWanted + EXAMINED_MAX);
+        while (nextWanted < end) {
             GroupId group = wanted.get(nextWanted++);
             Optional<NodeId> leader = context.routes().find(group).map(GroupRoute::leader);
             if (!orders.containsKey(group)

@@ -24,6 +24,7 @@ import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,6 +94,7 @@ public final class AdminContext {
 
     private long lastReply;
     private long loadedAtNanos;
+    private GroupId firstNewGroup = ReplicaIndex.START;
 
     /**
      * @param term the ballot round in which this node leads the system group
@@ -323,8 +325,17 @@ public final class AdminContext {
                 this::changed,
                 () -> {
                     loadedAtNanos = nowNanos();
+                    firstNewGroup = new GroupId(records.counters().nextGroup());
                     then.run();
                 });
+    }
+
+    /**
+     * Returns whether a group that was loaded may have members of which a report is still to come.
+     */
+    public boolean awaitsReports() {
+        return !replicas.areReportedBelow(firstNewGroup)
+                && nanosSinceLoad() < KnownReports.GENERATION_NANOS;
     }
 
     public long nanosSinceLoad() {

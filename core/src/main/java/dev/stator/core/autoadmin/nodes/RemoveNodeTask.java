@@ -56,6 +56,11 @@ final class RemoveNodeTask extends NodesTask {
             fail(AdminErrors.noSuchNode(request.nodeName()));
         } else if (named.get().roles().hostReplicas() && !isDrained(named.get())) {
             fail(new ApiError.Validation(notDrained(named.get())));
+        } else if (named.get().roles().hostReplicas() && context().awaitsReports()) {
+            fail(
+                    new ApiError.Validation(
+                            "Node '%s' may have replicas of partitions whose leaders have not reported yet: try again, for up to five minutes"
+                                    .formatted(request.nodeName())));
         } else if (!needed.isEmpty()) {
             fail(AdminErrors.onlyOne(request.nodeName(), needed));
         } else if (obstacle.isPresent()) {

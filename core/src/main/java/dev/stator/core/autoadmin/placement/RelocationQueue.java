@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -30,6 +31,9 @@ final class RelocationQueue {
 
     /** The nodes whose groups are due, and the last group of each that was taken. */
     private final NavigableMap<NodeId, GroupId> dueNodes = new TreeMap<>();
+
+    /** The due nodes that get another pass, because a node has changed during theirs. */
+    private final Set<NodeId> dueAgain = new TreeSet<>();
 
     private Map<NodeId, State> states = Collections.emptyMap();
     private GroupId swept = ReplicaIndex.START;
@@ -65,8 +69,9 @@ final class RelocationQueue {
             State was = before.getOrDefault(node, state);
             if (!was.equals(state) && (was.needsMoves() || state.needsMoves())) {
                 dueNodes.put(node, ReplicaIndex.START);
-            } else if (state.needsMoves()) {
-                dueNodes.putIfAbsent(node, ReplicaIndex.START);
+            } else if (state.needsMoves()
+                    && dueNodes.putIfAbsent(node, ReplicaIndex.START) != null) {
+                dueAgain.add(node);
             }
         });
     }
@@ -84,6 +89,9 @@ final class RelocationQueue {
                 dueNodes.put(due.getKey(), next);
                 changed.remove(next);
                 return Optional.of(next);
+            }
+            if (dueAgain.remove(due.getKey())) {
+                dueNodes.put(due.getKey(), ReplicaIndex.START);
             }
         }
         return Optional.ofNullable(changed.pollFirst());

@@ -46,6 +46,8 @@ public final class ReplicaIndex {
     private final Consumer<Group> changed;
     private final NavigableMap<GroupId, Group> groups = new TreeMap<>();
 
+    private final NavigableSet<GroupId> unreported = new TreeSet<>();
+
     /** None of these three maps is iterated. */
     private final Map<TableId, TableDescriptor> tables = new HashMap<>();
 
@@ -107,6 +109,8 @@ public final class ReplicaIndex {
         }
         if (group.route != null) {
             leads.merge(group.route.leader(), 1, Integer::sum);
+        } else {
+            unreported.add(group.id);
         }
         changed.accept(group);
     }
@@ -117,6 +121,8 @@ public final class ReplicaIndex {
                         Objects.requireNonNull(byNode.get(member.node())).remove(group.id));
         if (group.route != null) {
             leads.merge(group.route.leader(), -1, Integer::sum);
+        } else {
+            unreported.remove(group.id);
         }
     }
 
@@ -133,6 +139,11 @@ public final class ReplicaIndex {
     public NavigableSet<GroupId> on(NodeId node) {
         return Collections.unmodifiableNavigableSet(
                 byNode.getOrDefault(node, Collections.emptyNavigableSet()));
+    }
+
+    /** Returns whether the leaders of all groups below this one have reported. */
+    public boolean areReportedBelow(GroupId group) {
+        return unreported.lower(group) == null;
     }
 
     public int ledBy(NodeId node) {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Only the shard's thread uses this class.
  */
 public final class ReportSender {
-    /** How many MemDS nodes get a slice. The others copy what they lack from these. */
+    /** How many MemDS nodes get a slice. The others copy missed leaders from these. */
     static final int MEMDS_NODES_MAX = 8;
 
     /** The system group begins on the first so many storage nodes. */

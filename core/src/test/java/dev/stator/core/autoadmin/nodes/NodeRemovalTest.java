@@ -112,4 +112,25 @@ class NodeRemovalTest {
         world.run(60_000);
         assertThat(removal()).doesNotContain("delta");
     }
+
+    /** No record names a log replica. */
+    @Test
+    void itStaysUntilANewAutoAdminHasHeardOfEveryGroup() {
+        world.ask(new CreateTable(wanted("orders")));
+        world.isLost = _ -> true;
+        world.run(10);
+        world.crash(NODE_B);
+        world.restart(NODE_B);
+        PushRoutes system =
+                new PushRoutes(List.of(new GroupRoute(GroupId.SYSTEM, NODE_B, MEMBERS, 2)));
+        world.isLost = sent -> sent.message() instanceof PushRoutes told && !told.equals(system);
+        world.transmit(new Envelope(Address.storage(NODE_B), Address.admin(NODE_B), system));
+        world.lead(NODE_B);
+        world.run(500);
+        assertThat(removal()).contains("have not reported yet");
+
+        world.isLost = _ -> false;
+        world.run(500);
+        assertThat(removal()).doesNotContain("delta");
+    }
 }

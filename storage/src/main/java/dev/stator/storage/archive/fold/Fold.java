@@ -104,8 +104,9 @@ final class Fold {
     }
 
     private boolean hasHole() {
+        // The last fold of a lost cluster keeps one number throughout.
         boolean hasHole =
-                wholeAtManifest != draft.number()
+                (draft.isLast() || wholeAtManifest != draft.number())
                         && draft.tables().stream()
                                 .anyMatch(table ->
                                         table.chains().stream().anyMatch(DraftChain::hasHole));

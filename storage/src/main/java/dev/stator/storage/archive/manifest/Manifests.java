@@ -11,9 +11,11 @@ import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,6 +53,9 @@ public final class Manifests {
 
     private final Epoch epoch;
     private boolean hasWrittenSections;
+
+    /** The pieces of a publication that has failed midway. The set is never iterated. */
+    private final Set<String> storedPieces = new HashSet<>();
 
     private record Content(int version, Bytes bytes) {}
 
@@ -165,19 +170,22 @@ public final class Manifests {
         } catch (MalformedEncodingException e) {
             throw malformed(number, e);
         } catch (MissingObjectException e) {
-            boolean isReplaced = !numbersAbove(number + KEPT - 1).isEmpty();
-            throw isReplaced
-                    ? e
-                    : new DamagedObjectException(nameOf(number), "it lacks " + e.name());
+            throw lacking(number, e);
         }
+    }
+
+    /** All pieces are stored before their index, and deleted only when it is replaced. */
+    private IOException lacking(long number, MissingObjectException piece) throws IOException {
+        boolean isReplaced = !numbersAbove(number + KEPT - 1).isEmpty();
+        return isReplaced
+                ? piece
+                : new DamagedObjectException(nameOf(number), "it lacks " + piece.name());
     }
 
     /** Reads each object of a published manifest, and fails as {@link #read} does if one is bad. */
     public void check(long number) throws IOException {
         Content content = contentOf(number).read("");
-        if (content.version() >= 2) {
-            contentOf(number).checkCopyOf(nameOf(number));
-        }
+
         try {
             if (content.version() == IN_SECTIONS) {
                 sectionsOf(number, content).check();
@@ -186,6 +194,11 @@ public final class Manifests {
             }
         } catch (MalformedEncodingException e) {
             throw malformed(number, e);
+        } catch (MissingObjectException e) {
+            throw lacking(number, e);
+        }
+        if (content.version() >= 2) {
+            contentOf(number).checkCopyOf(nameOf(number));
         }
     }
 
@@ -232,7 +245,9 @@ public final class Manifests {
         }
         hasWrittenSections = true;
         Optional<byte[]> index =
-                Sections.store(epoch, sectionsPrefixOf(number), manifest, sectionGroups);
+                Sections.store(
+                        epoch, sectionsPrefixOf(number), manifest, sectionGroups, storedPieces);
+        storedPieces.clear();
         return index.isPresent() && create(number, IN_SECTIONS, index.get());
     }
 

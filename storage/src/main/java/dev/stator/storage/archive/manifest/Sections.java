@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The objects that hold a large manifest. The first section is the manifest without its tables, and
@@ -27,8 +28,13 @@ record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
 
     record Section(TableId first, int pieces) {}
 
-    /** Stores the pieces, and returns their index; empty if a name has other bytes. */
-    static Optional<byte[]> store(Epoch epoch, String prefix, Manifest manifest, int sectionGroups)
+    /**
+     * Stores the pieces, and returns their index; empty if a name has other bytes.
+     *
+     * @param stored the pieces that earlier attempts have stored; it gets those of this one
+     */
+    static Optional<byte[]> store(
+            Epoch epoch, String prefix, Manifest manifest, int sectionGroups, Set<String> stored)
             throws IOException {
         Sections sections =
                 new Sections(
@@ -37,7 +43,7 @@ record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
                         manifest.head().token() + manifest.head().publishedMicros(),
                         new ArrayList<>());
         boolean isStored =
-                sections.add(TableId.NONE, ManifestCodec.encode(manifest.with(List.of())));
+                sections.add(TableId.NONE, ManifestCodec.encode(manifest.with(List.of())), stored);
         List<TableHistory> tables = manifest.tables();
         int end = 0;
         while (isStored && end < tables.size()) {
@@ -48,15 +54,19 @@ record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
             isStored =
                     sections.add(
                             tables.get(first).id(),
-                            ManifestCodec.encodeTables(tables.subList(first, end)));
+                            ManifestCodec.encodeTables(tables.subList(first, end)),
+                            stored);
         }
         return isStored ? Optional.of(sections.index()) : Optional.empty();
     }
 
-    private boolean add(TableId first, byte[] content) throws IOException {
+    private boolean add(TableId first, byte[] content, Set<String> stored) throws IOException {
         int pieces = Math.ceilDiv(content.length, PIECE_BYTES);
         for (int piece = 0; piece < pieces; piece++) {
             String name = nameOf(all.size(), piece);
+            if (stored.contains(name)) {
+                continue;
+            }
             int offset = piece * PIECE_BYTES;
             byte[] sealed =
                     epoch.seal()
@@ -70,6 +80,7 @@ record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
                     || !epoch.store().create(name + Epoch.COPY, sealed)) {
                 return false;
             }
+            stored.add(name);
         }
         return all.add(new Section(first, pieces));
     }

@@ -104,8 +104,10 @@ class LargeManifestTest {
     void eitherCopyOfEachPieceWillDo() throws IOException {
         Manifest whole = manifests.read(number);
         List<String> names = store.names(manifests.sectionsPrefixOf(number));
-        store.flipBit(names.getFirst());
         store.objects.delete(names.getLast());
+        assertThatThrownBy(() -> manifests.check(number))
+                .isInstanceOf(DamagedObjectException.class);
+        store.flipBit(names.getFirst());
         assertThat(manifests.read(number)).isEqualTo(whole);
         assertThatThrownBy(() -> manifests.check(number)).hasMessageContaining(names.getFirst());
         store.objects.delete(names.get(names.size() - 2));
@@ -151,6 +153,37 @@ class LargeManifestTest {
                                                 List.of()))
                                 .toList(),
                         List.of(log.put(1, "new"), log.mark())));
+        checkLastFold();
+    }
+
+    @Test
+    void theLastFoldReadsASkippedObjectThatIsSoundAgain() throws IOException {
+        String name = archive.upload(0, log.put(1, "between"));
+        byte[] sound = store.objects.read(name);
+        store.flipBit(name);
+        for (int i = 0; i < 200 && archive.drain().findings().isEmpty(); i++) {
+            archive.nowMicros += 60 * TestArchive.SECOND;
+        }
+        assertThat(archive.drain().findings()).isNotEmpty();
+
+        store.replace(name, sound);
+        archive.upload(0, log.put(1, "new"), log.mark());
+        checkLastFold();
+    }
+
+    @Test
+    void aPublicationGoesOnWhereItHasFailed() throws IOException {
+        archive.upload(0, log.put(1, "new"), log.mark());
+        store.failureRate = 0.05;
+        for (int i = 0; i < 100 && archive.work().manifest().number() == number; i++) {
+            archive.nowMicros += 60 * TestArchive.SECOND;
+        }
+        store.failureRate = 0;
+
+        assertThat(manifests.read(number + 1).tables()).hasSize(logs.size());
+    }
+
+    private void checkLastFold() throws IOException {
         try (OldArchive old =
                 new OldArchive(
                         new Place("here", store.objects, archive.seal),
