@@ -40,7 +40,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -285,18 +284,22 @@ public final class MemDs {
         return tables.partitions().find(table, spot);
     }
 
-    /** All tables that take requests. */
-    public List<TableDescriptor> tables() {
-        return tables(_ -> true);
+    /** The tables with the lowest identifiers. They may lack their partitions. */
+    public List<TableDescriptor> firstOutlines(int count) {
+        return tables.first(count);
     }
 
-    /**
-     * @param needsPartitions of which tables; the others may be outlines, which cost far less
-     */
-    public List<TableDescriptor> tables(Predicate<TableDescriptor> needsPartitions) {
-        return tables.all().stream()
-                .map(table -> needsPartitions.test(table) ? tables.withPartitions(table) : table)
-                .toList();
+    public Optional<TableDescriptor> outline(TableId table) {
+        return tables.find(table);
+    }
+
+    public Optional<TableDescriptor> outline(String accountId, String tableName) {
+        return tables.find(accountId, tableName);
+    }
+
+    /** The highest group of any table that it knows or has known; zero before the first. */
+    public long lastGroup() {
+        return tables.partitions().lastGroup();
     }
 
     public int tableCount() {

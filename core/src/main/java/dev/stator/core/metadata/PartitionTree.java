@@ -37,6 +37,12 @@ final class PartitionTree {
     private final GroupIndex groups = new GroupIndex();
     private final RecentRoutes recent = new RecentRoutes();
     private PerkleTree<PartitionBlock> blocks = PerkleTree.empty(PartitionBlock::content);
+    private long lastGroup;
+
+    /** The highest group that it has ever known; zero before the first. */
+    long lastGroup() {
+        return lastGroup;
+    }
 
     /** Empty also where the partition that holds the spot is yet to be told. */
     Optional<PartitionRoute> find(TableId owner, Spot spot) {
@@ -116,6 +122,7 @@ final class PartitionTree {
      * @return whether that is news
      */
     boolean put(TableId owner, PartitionDescriptor partition) {
+        lastGroup = Math.max(lastGroup, partition.groupId());
         PlacementKey from = partition.range().from();
         Bytes key = key(owner, from);
         Entry<PartitionBlock> floor = of(owner, blocks.floor(key));

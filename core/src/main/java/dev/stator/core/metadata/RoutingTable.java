@@ -53,13 +53,17 @@ final class RoutingTable {
         return owners.contains(owner);
     }
 
-    /** As they were told. */
-    List<TableDescriptor> all() {
-        List<TableDescriptor> all = new ArrayList<>(size());
-        for (Entry<TableEntry> entry : byId.all()) {
-            all.add(entry.value().table());
+    /** The tables with the lowest identifiers, as they were told. */
+    List<TableDescriptor> first(int count) {
+        List<TableDescriptor> first = new ArrayList<>();
+        for (var rest = byId.all().iterator(); rest.hasNext() && first.size() < count; ) {
+            first.add(rest.next().value().table());
         }
-        return all;
+        return first;
+    }
+
+    Optional<TableDescriptor> find(TableId table) {
+        return Optional.ofNullable(byId.get(idKey(table))).map(TableEntry::table);
     }
 
     TableDescriptor withPartitions(TableDescriptor table) {

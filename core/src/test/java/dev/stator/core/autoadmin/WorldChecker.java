@@ -99,7 +99,7 @@ final class WorldChecker {
         for (SmallWorld.Host host : world.hosts.values()) {
             host.held.keySet().forEach(group -> held.add(new GroupReplica(group, host.node)));
             assertThat(host.memDs.isReady()).isTrue();
-            assertThat(host.memDs.tables()).hasSameSizeAs(world.store.tables());
+            assertThat(host.memDs.tableCount()).isEqualTo(world.store.tables().size());
             for (TableRecord record : world.store.tables()) {
                 assertThat(host.memDs.find(record.table().accountId(), record.table().name()))
                         .contains(record.withPolicyRevisions());

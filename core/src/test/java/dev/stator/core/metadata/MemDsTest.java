@@ -295,13 +295,22 @@ class MemDsTest {
     }
 
     @Test
+    void theLastGroupOutlastsItsTable() {
+        assertThat(memDs.lastGroup()).isZero();
+        TableEntry ten = entry("ten", 10, 3);
+        tell(changed(1, 1, ten, entry("one", 1, 3)));
+        tell(removed(2, 1, 10));
+        assertThat(memDs.lastGroup()).isEqualTo(ten.table().partitions().getLast().groupId());
+    }
+
+    @Test
     void aSliceRemovesWhatItDoesNotName() {
         tell(everything(1, 1, entry("one", 1, 3), entry("two", 2, 3), entry("ten", 10, 3)));
         tell(slice(2, 0, 5, entry("two", 2, 3)));
         assertThat(tableIdOf("one")).isEmpty();
         assertThat(tableIdOf("two")).contains(2L);
         assertThat(tableIdOf("ten")).contains(10L);
-        assertThat(memDs.tables()).hasSize(2);
+        assertThat(memDs.tableCount()).isEqualTo(2);
         tell(slice(3, 2, 10));
         assertThat(tableIdOf("two")).as("before the slice").contains(2L);
         assertThat(tableIdOf("ten")).as("its last one").isEmpty();

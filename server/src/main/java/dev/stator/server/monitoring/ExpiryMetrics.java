@@ -2,13 +2,12 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.partition.ExpiredItems;
-import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeStatus;
 import dev.stator.server.runtime.ProcessMeter;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,9 +33,13 @@ final class ExpiryMetrics {
         }
     }
 
-    static void addTo(Scrape all, List<NodeStatus> nodes, ProcessMeter meter) {
+    static void addTo(
+            Scrape all,
+            List<NodeStatus> nodes,
+            Collection<TableDescriptor> tables,
+            ProcessMeter meter) {
         long nowMillis = System.currentTimeMillis();
-        for (Backlog backlog : backlogs(nodes)) {
+        for (Backlog backlog : backlogs(nodes, tables)) {
             TableDescriptor table = backlog.table();
             String[] labels = {table.accountId(), table.name()};
             all.add(Metric.EXPIRED_ITEMS, backlog.items(), labels);
@@ -45,28 +48,22 @@ final class ExpiryMetrics {
         }
     }
 
-    private static List<Backlog> backlogs(List<NodeStatus> nodes) {
-        Map<String, Backlog> tables = new TreeMap<>();
-        Map<Long, String> groups = new HashMap<>();
-        for (NodeStatus node : nodes) {
-            for (TableDescriptor table : node.tables()) {
-                if (NodeStatus.expiresItems(table)) {
-                    String id = table.id().toString();
-                    tables.putIfAbsent(id, new Backlog(table, 0, 0));
-                    for (PartitionDescriptor partition : table.partitions()) {
-                        groups.put(partition.groupId(), id);
-                    }
-                }
+    private static Collection<Backlog> backlogs(
+            List<NodeStatus> nodes, Collection<TableDescriptor> tables) {
+        Map<Long, Backlog> backlogs = new TreeMap<>();
+        for (TableDescriptor table : tables) {
+            var timeToLive = table.settings().timeToLive();
+            if (timeToLive != null && timeToLive.enabled()) {
+                backlogs.put(table.id().value(), new Backlog(table, 0, 0));
             }
         }
         for (NodeStatus node : nodes) {
             for (ReplicaStatus replica : node.replicas()) {
-                String table = groups.get(replica.group().value());
-                if (table != null) {
-                    tables.computeIfPresent(table, (_, backlog) -> backlog.with(replica.expired()));
-                }
+                backlogs.computeIfPresent(
+                        replica.origin().tableId(),
+                        (_, backlog) -> backlog.with(replica.expired()));
             }
         }
-        return List.copyOf(tables.values());
+        return backlogs.values();
     }
 }

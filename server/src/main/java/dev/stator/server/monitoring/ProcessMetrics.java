@@ -1,6 +1,9 @@
 package dev.stator.server.monitoring;
 
 import dev.stator.core.changes.Propagator.Lag;
+import dev.stator.core.metadata.MemDs;
+import dev.stator.core.metering.Reading;
+import dev.stator.core.metering.Resource;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.SecondaryIndex;
@@ -23,10 +26,12 @@ import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.storage.changelog.ChangeLogStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -36,6 +41,9 @@ import java.util.function.ToLongFunction;
  */
 public final class ProcessMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
+
+    /** How many tables a scrape reads beside those that this process leads or has served. */
+    static final int OTHER_TABLES_MAX = 10_000;
 
     private final ClientListener http;
     private final Consumer<Scrape> others;
@@ -89,13 +97,41 @@ public final class ProcessMetrics {
         told.forEach(node -> all.add(Metric.MEMDS_LOOKUPS, node.memDsQuestions(), node.name()));
         addReplicas(all, told);
         addChangeLogs(all, told);
-        addIndexes(all, told);
         ProcessMeter meter = nodes.getFirst().meter();
-        ExpiryMetrics.addTo(all, told, meter);
-        TableMetrics.addTo(all, told, meter, nodes.getFirst().throttling());
-        TimestampMetrics.addTo(all, told);
+        List<Reading> totals = meter.totals();
+        Map<TableId, TableDescriptor> tables = new TreeMap<>();
+        Function<MemDs, List<TableDescriptor>> read =
+                shownTables(ledTables(told), totals.stream().map(Reading::resource).toList());
+        nodes.stream()
+                .flatMap(node -> node.readMemDs(read).stream().flatMap(List::stream))
+                .forEach(table -> tables.put(table.id(), table));
+        addIndexes(all, told, tables.values());
+        ExpiryMetrics.addTo(all, told, tables.values(), meter);
+        TableMetrics.addTo(all, tables.values(), totals, meter, nodes.getFirst().throttling());
+        TimestampMetrics.addTo(all, told, tables);
         MemberMetrics.addTo(all, told, watch.hearing());
         HealthMetrics.addTo(all, told, watch);
+    }
+
+    private static List<TableId> ledTables(List<NodeStatus> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.replicas().stream())
+                .filter(ReplicaStatus::leads)
+                .map(replica -> new TableId(replica.origin().tableId()))
+                .distinct()
+                .toList();
+    }
+
+    /** Selects the tables that this process leads or has served, and the oldest other ones. */
+    static Function<MemDs, List<TableDescriptor>> shownTables(
+            List<TableId> led, List<Resource> served) {
+        return memDs -> {
+            List<TableDescriptor> shown = new ArrayList<>(memDs.firstOutlines(OTHER_TABLES_MAX));
+            led.forEach(table -> memDs.outline(table).ifPresent(shown::add));
+            served.forEach(
+                    used -> memDs.outline(used.accountId(), used.table()).ifPresent(shown::add));
+            return shown;
+        };
     }
 
     /** Adds a node's roles, by which dashboards tell nodes apart. */
@@ -139,7 +175,8 @@ public final class ProcessMetrics {
         }
     }
 
-    private static void addIndexes(Scrape all, List<NodeStatus> nodes) {
+    private static void addIndexes(
+            Scrape all, List<NodeStatus> nodes, Collection<TableDescriptor> tables) {
         Map<TableId, List<Lag>> lags = new TreeMap<>();
         Map<TableId, String[]> names = new TreeMap<>();
         for (NodeStatus node : nodes) {
@@ -148,11 +185,11 @@ public final class ProcessMetrics {
                         .forEach((index, lag) ->
                                 lags.computeIfAbsent(index, _ -> new ArrayList<>()).add(lag));
             }
-            node.tables().stream()
-                    .filter(table -> !CanaryAccount.owns(table))
-                    .filter(table -> !SystemAccount.isConsumersTable(table))
-                    .forEach(table -> name(table, names));
         }
+        tables.stream()
+                .filter(table -> !CanaryAccount.owns(table))
+                .filter(table -> !SystemAccount.isConsumersTable(table))
+                .forEach(table -> name(table, names));
         lags.forEach((index, each) -> {
             String[] labels = names.get(index);
             if (labels != null) {

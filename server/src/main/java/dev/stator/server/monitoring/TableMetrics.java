@@ -21,9 +21,9 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.Throughput;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
-import dev.stator.server.node.NodeStatus;
 import dev.stator.server.runtime.ProcessMeter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,14 +43,17 @@ final class TableMetrics {
     private TableMetrics() {}
 
     static void addTo(
-            Scrape all, List<NodeStatus> nodes, ProcessMeter meter, Throttling throttling) {
-        List<Reading> totals = meter.totals();
+            Scrape all,
+            Collection<TableDescriptor> tables,
+            List<Reading> totals,
+            ProcessMeter meter,
+            Throttling throttling) {
         for (Reading total : totals) {
             addUnits(all, total);
             addRequests(all, total);
         }
         capacities(
-                        nodes,
+                        tables,
                         totals,
                         table -> table.settings().billing().mode() == BillingMode.PROVISIONED)
                 .forEach(of ->
@@ -59,7 +62,7 @@ final class TableMetrics {
                                 Metric.TABLE_PROVISIONED_UNITS,
                                 of.resource(),
                                 of.throughput().provisioned()::units));
-        capacities(nodes, totals, table -> throttling.modeOf(table) != ThrottlingMode.OFF)
+        capacities(tables, totals, table -> throttling.modeOf(table) != ThrottlingMode.OFF)
                 .forEach(of ->
                         add(
                                 all,
@@ -172,16 +175,16 @@ final class TableMetrics {
 
     /** If there are more resources than the bound, those that are in use come first. */
     private static Stream<Capacity> capacities(
-            List<NodeStatus> nodes, List<Reading> totals, Predicate<TableDescriptor> isShown) {
+            Collection<TableDescriptor> tables,
+            List<Reading> totals,
+            Predicate<TableDescriptor> isShown) {
         Map<Resource, Capacity> all = new LinkedHashMap<>();
         Consumer<Capacity> keep = capacity -> all.put(capacity.resource(), capacity);
-        for (NodeStatus node : nodes) {
-            for (TableDescriptor table : node.tables()) {
-                if (isShown.test(table)) {
-                    keep.accept(new Capacity(table, "", table.settings().billing().throughput()));
-                    for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-                        keep.accept(new Capacity(table, index.name(), index.throughput()));
-                    }
+        for (TableDescriptor table : tables) {
+            if (isShown.test(table)) {
+                keep.accept(new Capacity(table, "", table.settings().billing().throughput()));
+                for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+                    keep.accept(new Capacity(table, index.name(), index.throughput()));
                 }
             }
         }

@@ -2,11 +2,11 @@ package dev.stator.server.monitoring;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.node.NodeStatus;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,17 +16,14 @@ final class TimestampMetrics {
 
     private TimestampMetrics() {}
 
-    static void addTo(Scrape all, List<NodeStatus> nodes) {
-        Map<Long, TableDescriptor> tables = new HashMap<>();
-        nodes.forEach(
-                node -> node.tables().forEach(table -> tables.put(table.id().value(), table)));
+    static void addTo(Scrape all, List<NodeStatus> nodes, Map<TableId, TableDescriptor> tables) {
         for (NodeStatus node : nodes) {
             for (ReplicaStatus replica : node.replicas()) {
                 if (replica.leads()
                         && replica.timestampsAheadMillis() > 0
                         && !replica.group().equals(GroupId.SYSTEM)) {
                     // A node without the role memds does not know the names of tables.
-                    TableDescriptor table = tables.get(replica.origin().tableId());
+                    TableDescriptor table = tables.get(new TableId(replica.origin().tableId()));
                     all.add(
                             Metric.PARTITION_TIMESTAMPS_AHEAD_SECONDS,
                             replica.timestampsAheadMillis() / MILLIS_PER_SECOND,

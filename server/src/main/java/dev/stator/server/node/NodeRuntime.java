@@ -1,6 +1,7 @@
 package dev.stator.server.node;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.vector.VectorCache;
@@ -290,7 +291,12 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     /** Returns the node's status, or empty if the node has stopped or does not answer in time. */
     public Optional<NodeStatus> status() {
-        return ended.get() ? Optional.empty() : statusQuery.status(NodeStatus::expiresItems);
+        return ended.get() ? Optional.empty() : statusQuery.status();
+    }
+
+    /** Reads this node's MemDS. The result is empty if it does not answer in time. */
+    public <T> Optional<T> readMemDs(Function<MemDs, T> read) {
+        return ended.get() ? Optional.empty() : statusQuery.readMemDs(read);
     }
 
     /**

@@ -1,9 +1,8 @@
 package dev.stator.server.node;
 
+import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ScrubReport;
-import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.runtime.ControlRunner;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.ReplicaWalk;
@@ -16,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Asks the roles of a running node for their state. It blocks, so no event loop may call it. */
@@ -43,14 +42,9 @@ final class StatusQuery {
         this.hasReplacedDisk = hasReplacedDisk;
     }
 
-    /**
-     * Returns the status, or empty if a role does not answer in time.
-     *
-     * @param needsPartitions selects the tables that are returned with their partitions
-     */
-    Optional<NodeStatus> status(Predicate<TableDescriptor> needsPartitions) {
-        CompletableFuture<List<TableDescriptor>> tables = control.tables(needsPartitions);
-        CompletableFuture<Long> questions = control.questions();
+    /** Returns the status, or empty if a role does not answer in time. */
+    Optional<NodeStatus> status() {
+        CompletableFuture<Long> questions = control.readMemDs(MemDs::questions);
         List<ReplicaWalk<ReplicaStatus>> told = shards.stream().map(ShardRunner::status).toList();
         try {
             List<ReplicaStatus> replicas = new ArrayList<>();
@@ -61,7 +55,6 @@ final class StatusQuery {
                     new NodeStatus(
                             plan.name(),
                             replicas,
-                            tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             questions.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             storage.changes().status(),
                             storage.backlog().sizeBytes(),
@@ -95,18 +88,21 @@ final class StatusQuery {
         }
     }
 
+    /** Returns what was read from MemDS, or empty if it does not answer in time. */
+    <T> Optional<T> readMemDs(Function<MemDs, T> read) {
+        return control.readMemDs(read.andThen(Optional::of))
+                .completeOnTimeout(Optional.empty(), STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
     /** Returns the highest group id in the WAL, among the replicas, and in MemDS. */
     OptionalLong lastGroup() {
-        Optional<NodeStatus> status = status(_ -> true);
-        if (status.isEmpty()) {
+        Optional<NodeStatus> status = status();
+        Optional<Long> known = readMemDs(MemDs::lastGroup);
+        if (status.isEmpty() || known.isEmpty()) {
             return OptionalLong.empty();
         }
         LongStream own = status.get().replicas().stream().mapToLong(r -> r.group().value());
-        LongStream known =
-                status.get().tables().stream()
-                        .flatMap(table -> table.allPartitions().stream())
-                        .mapToLong(PartitionDescriptor::groupId);
-        return LongStream.concat(LongStream.of(storage.lastGroup()), LongStream.concat(own, known))
-                .max();
+        return LongStream.concat(LongStream.of(storage.lastGroup(), known.get()), own).max();
     }
 }

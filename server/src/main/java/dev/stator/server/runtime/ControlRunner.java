@@ -21,12 +21,11 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.transport.Transport;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -214,18 +213,10 @@ public final class ControlRunner implements EventLoop.Owner {
         loop.execute(() -> memDs.become(nodes.nodes()));
     }
 
-    /** All tables that MemDS knows, told between other tasks. */
-    public CompletableFuture<List<TableDescriptor>> tables(
-            Predicate<TableDescriptor> needsPartitions) {
-        CompletableFuture<List<TableDescriptor>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(memDs.tables(needsPartitions)));
-        return told;
-    }
-
-    /** How many tables and partitions routers have asked MemDS for, told between other tasks. */
-    public CompletableFuture<Long> questions() {
-        CompletableFuture<Long> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(memDs.questions()));
+    /** Reads MemDS between other tasks. */
+    public <T> CompletableFuture<T> readMemDs(Function<MemDs, T> read) {
+        CompletableFuture<T> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(read.apply(memDs)));
         return told;
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.records.EventList;
+import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -144,7 +145,9 @@ class RelocationTest {
         world.crash(NODE_A);
         replacement(ALPHA);
         world.run(14_000);
-        assertThat(world.host(NODE_B).memDs.tables())
+        MemDs memDs = world.host(NODE_B).memDs;
+        assertThat(memDs.firstOutlines(10))
+                .map(table -> memDs.find(table.accountId(), table.name()).orElseThrow())
                 .flatMap(TableDescriptor::allPartitions)
                 .flatMap(Members::of)
                 .noneMatch(member -> member.node().equals(NODE_A));
