@@ -7,33 +7,64 @@ import dev.stator.replication.NodeId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** The recent reports of replicas on the heat and size of their partitions. */
+/** The recent reports of the hottest replicas on the heat and size of their partitions. */
 public final class Findings {
     /** How long a finding counts. A replica with requests reports more often than this. */
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
 
-    private record Told(Finding finding, long atNanos) {}
+    /** How many replicas' findings are kept. Colder replicas count as idle. */
+    static final int REPLICAS_MAX = 30_000;
+
+    /** How many requests for splits wait for the next plan. Nodes repeat the others. */
+    static final int WANTED_MAX = 10_000;
+
+    private record Told(NodeId node, Finding finding, long atNanos) {}
 
     /** The findings by replica, because each replica counts only the requests that it serves. */
     private final SortedMap<GroupId, SortedMap<NodeId, Told>> heat = new TreeMap<>();
 
+    private final NavigableSet<Told> coldestFirst =
+            new TreeSet<>(
+                    Comparator.<Told>comparingLong(told -> told.finding.load())
+                            .thenComparing(told -> told.finding.group())
+                            .thenComparing(Told::node));
+
     private final SortedMap<GroupId, Finding> wanted = new TreeMap<>();
 
     void take(NodeId node, Finding finding, long nowNanos) {
-        if (finding.key().isPresent()) {
+        if (finding.key().isPresent() && wanted.size() < WANTED_MAX) {
             wanted.put(finding.group(), finding);
         }
         if (finding.verdict() != Verdict.SPLIT_FOR_SIZE) {
-            heat.computeIfAbsent(finding.group(), _ -> new TreeMap<>())
-                    .put(node, new Told(finding, nowNanos));
+            Told told = new Told(node, finding, nowNanos);
+            Told before =
+                    heat.computeIfAbsent(finding.group(), _ -> new TreeMap<>()).put(node, told);
+            if (before != null) {
+                coldestFirst.remove(before);
+            }
+            coldestFirst.add(told);
+            if (coldestFirst.size() > REPLICAS_MAX) {
+                drop(coldestFirst.getFirst());
+            }
         }
+    }
+
+    private void drop(Told told) {
+        coldestFirst.remove(told);
+        heat.computeIfPresent(
+                told.finding.group(),
+                (_, replicas) -> {
+                    replicas.remove(told.node);
+                    return replicas.isEmpty() ? null : replicas;
+                });
     }
 
     /**
@@ -41,10 +72,10 @@ public final class Findings {
      * findings.
      */
     List<Finding> takeWanted(long nowNanos) {
-        heat.values()
-                .forEach(told ->
-                        told.values().removeIf(each -> nowNanos - each.atNanos() >= FRESH_NANOS));
-        heat.values().removeIf(Map::isEmpty);
+        coldestFirst.stream()
+                .filter(told -> nowNanos - told.atNanos >= FRESH_NANOS)
+                .toList()
+                .forEach(this::drop);
         List<Finding> taken =
                 wanted.values().stream()
                         .sorted(Comparator.comparingLong(Finding::load).reversed())
@@ -77,7 +108,8 @@ public final class Findings {
 
     /** Forgets the findings of a group that was split, since they describe its former range. */
     void forget(GroupId group) {
-        heat.remove(group);
+        List.copyOf(heat.getOrDefault(group, Collections.emptySortedMap()).values())
+                .forEach(this::drop);
         wanted.remove(group);
     }
 }
