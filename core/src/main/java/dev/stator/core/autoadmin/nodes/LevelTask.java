@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.records.ClusterRecords;
 import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.autoadmin.records.TaskQueue;
 import java.util.stream.Stream;
 
@@ -38,7 +39,9 @@ final class LevelTask implements TaskQueue.Task {
      * Returns the current time, or a later one if a faster clock has dated a stream shard ahead.
      */
     private long afterAllShardsMillis() {
-        return Stream.concat(context.tables().all().stream(), context.tables().dropped().stream())
+        return Stream.concat(
+                        context.tables().with(Trait.STREAMS).values().stream(),
+                        context.tables().dropped().stream())
                 .flatMap(record -> record.streams().stream())
                 .mapToLong(stream -> stream.lastOpenedAtMillis() + 1)
                 .reduce(context.wallMillis(), Math::max);

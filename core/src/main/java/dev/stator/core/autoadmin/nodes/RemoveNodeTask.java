@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin.nodes;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -12,7 +13,6 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.table.TableStatus;
 import dev.stator.replication.NodeId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -102,8 +102,7 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private boolean hasStreams() {
-        return !tables().dropped().isEmpty()
-                || tables().all().stream().anyMatch(record -> !record.streams().isEmpty());
+        return !tables().dropped().isEmpty() || !tables().with(Trait.STREAMS).isEmpty();
     }
 
     private void answered(PartitionResponse answer, NodeList before, ClusterNode node) {
@@ -133,10 +132,8 @@ final class RemoveNodeTask extends NodesTask {
     private boolean areAllStreamsHealed() {
         return records().level() >= FeatureLevel.HEALED_STREAMS
                 && tables().dropped().isEmpty()
-                && tables().all().stream()
-                        .noneMatch(record ->
-                                record.status() == TableStatus.DELETING
-                                        && !record.streams().isEmpty());
+                && tables().with(Trait.DELETING).values().stream()
+                        .allMatch(record -> record.streams().isEmpty());
     }
 
     private void refuseFor(NodeId needy) {

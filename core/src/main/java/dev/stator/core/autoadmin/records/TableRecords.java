@@ -5,19 +5,25 @@ import dev.stator.core.wire.GroupRanges;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of all tables, as they were last read from the system group or written to it. Only
@@ -27,6 +33,24 @@ import java.util.function.Supplier;
  * items}. One conditional write still commits the change.
  */
 public final class TableRecords {
+    /** A property by which tables are found without reading the others. */
+    public enum Trait {
+        GLOBAL,
+        RESTORING,
+        DELETING,
+        STREAMS,
+        IGNORED_POLICY;
+
+        private boolean isOf(TableRecord record) {
+            return switch (this) {
+                case GLOBAL -> record.table().settings().global() != null;
+                case RESTORING -> record.table().isRestoring();
+                case DELETING -> record.status() == TableStatus.DELETING;
+                case STREAMS -> !record.streams().isEmpty();
+                case IGNORED_POLICY -> !record.ignoredPolicies().isEmpty();
+            };
+        }
+    }
 
     private final ConditionalWriter writer;
     private final PartWriter partWriter;
@@ -39,6 +63,10 @@ public final class TableRecords {
     private TreeMap<GroupId, TableId> groups = new TreeMap<>();
     private TreeMap<TableId, TableId> owners = new TreeMap<>();
     private TreeMap<TableId, TableRecord> dropped = new TreeMap<>();
+
+    private final Map<Trait, NavigableMap<TableId, TableRecord>> byTrait =
+            new EnumMap<>(Trait.class);
+    private int partitionCount;
 
     /** The items that hold the partitions of each table, including dropped tables. */
     private TreeMap<TableId, TableParts> parts = new TreeMap<>();
@@ -79,6 +107,31 @@ public final class TableRecords {
                 tables.subMap(from, from + Character.MAX_VALUE).values());
     }
 
+    /** Returns the tables of this name. It takes one look-up for each account. */
+    public List<TableRecord> named(String tableName) {
+        List<TableRecord> found = new ArrayList<>();
+        for (var first = tables.firstEntry(); first != null; ) {
+            String account = first.getValue().table().accountId();
+            find(account, tableName).ifPresent(found::add);
+            first = tables.higherEntry(SystemItems.sortKey(account, "") + Character.MAX_VALUE);
+        }
+        return found;
+    }
+
+    /** Returns a view of the tables that have the trait. */
+    public NavigableMap<TableId, TableRecord> with(Trait trait) {
+        return Collections.unmodifiableNavigableMap(indexOf(trait));
+    }
+
+    private NavigableMap<TableId, TableRecord> indexOf(Trait trait) {
+        return byTrait.computeIfAbsent(trait, _ -> new TreeMap<>());
+    }
+
+    /** Returns the number of partitions of all tables and their indexes. */
+    public int partitionCount() {
+        return partitionCount;
+    }
+
     /** Returns the deleted tables whose streams may still be readable. */
     public Collection<TableRecord> dropped() {
         return Collections.unmodifiableCollection(dropped.values());
@@ -111,6 +164,8 @@ public final class TableRecords {
         groups = new TreeMap<>();
         dropped = new TreeMap<>();
         parts = new TreeMap<>();
+        byTrait.clear();
+        partitionCount = 0;
         for (StoredTables.Stored table : read.live()) {
 
             parts.put(table.record().id(), table.parts());
@@ -155,7 +210,11 @@ public final class TableRecords {
                 id.value(),
                 counters.get().nextTable());
         tables.put(SystemItems.sortKey(record.table().accountId(), record.table().name()), record);
-        byId.put(id, record);
+        unindex(byId.put(id, record));
+        partitionCount += record.table().partitionCount();
+        Stream.of(Trait.values())
+                .filter(trait -> trait.isOf(record))
+                .forEach(trait -> indexOf(trait).put(id, record));
         record.table().partitionsByOwner().keySet().forEach(owner -> owners.put(owner, id));
         ended.created(id);
         for (PartitionDescriptor part : record.table().allPartitions()) {
@@ -163,6 +222,13 @@ public final class TableRecords {
         }
         // Without an owner, the replicas of a planned child would be dropped as orphans.
         record.splits().forEach(split -> own(split.child(), id));
+    }
+
+    private void unindex(@Nullable TableRecord record) {
+        if (record != null) {
+            partitionCount -= record.table().partitionCount();
+            byTrait.values().forEach(index -> index.remove(record.id()));
+        }
     }
 
     private void own(GroupId group, TableId table) {
@@ -176,7 +242,7 @@ public final class TableRecords {
 
     private void forget(TableRecord record) {
         tables.remove(SystemItems.sortKey(record.table().accountId(), record.table().name()));
-        byId.remove(record.id());
+        unindex(byId.remove(record.id()));
         record.table().partitionsByOwner().keySet().forEach(owners::remove);
         for (PartitionDescriptor part : record.table().allPartitions()) {
             groups.remove(new GroupId(part.groupId()));

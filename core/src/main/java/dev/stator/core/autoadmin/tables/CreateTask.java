@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.operations.tables.TableQuota;
 import dev.stator.core.wire.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminResponse;
@@ -115,10 +116,8 @@ final class CreateTask extends TableTask {
 
     private Optional<ApiError> tooManyRestores() {
         return JobQuota.RESTORES.refusal(
-                tables().all().stream()
-                        .map(TableRecord::table)
-                        .filter(TableDescriptor::isRestoring)
-                        .map(TableDescriptor::accountId)
+                tables().with(Trait.RESTORING).values().stream()
+                        .map(record -> record.table().accountId())
                         .toList(),
                 origin != Origin.CLIENT ? Optional.empty() : Optional.of(wanted.accountId()),
                 records().level());

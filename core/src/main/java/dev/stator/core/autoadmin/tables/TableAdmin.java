@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.GroupReplica;
 import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.GlobalTableState;
@@ -16,7 +17,6 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -89,12 +89,13 @@ public final class TableAdmin {
 
     private AdminResponse globalTables(long afterTableId) {
         List<GlobalTableState> found =
-                context.tables().all().stream()
-                        .filter(record ->
-                                record.table().settings().global() != null
-                                        && record.status() != TableStatus.CREATING
-                                        && record.id().value() > afterTableId)
-                        .sorted(Comparator.comparing(TableRecord::id))
+                context
+                        .tables()
+                        .with(Trait.GLOBAL)
+                        .tailMap(new TableId(afterTableId), false)
+                        .values()
+                        .stream()
+                        .filter(record -> record.status() != TableStatus.CREATING)
                         .limit(GLOBAL_TABLES_PER_PAGE)
                         .map(record ->
                                 new GlobalTableState(record.table().outline(), record.isDefined()))
@@ -109,7 +110,7 @@ public final class TableAdmin {
 
     private ControlCall.Remarks ignoredPolicies() {
         List<String> all =
-                context.tables().all().stream()
+                context.tables().with(Trait.IGNORED_POLICY).values().stream()
                         .flatMap(record -> record.ignoredPolicies().stream())
                         .toList();
         if (all.isEmpty()) {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.agenda.Agenda;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
@@ -27,6 +28,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
@@ -159,6 +161,23 @@ class TableRecordsTest {
 
     private Admin withTable(int partitions) {
         return withTable(partitions, FeatureLevel.HIGHEST);
+    }
+
+    @Test
+    void traitsAndTheCountOfPartitionsFollowChangesAndLoads() {
+        Admin admin = withTable(3);
+        admin.change(splitting(0, 500));
+        for (Admin each : List.of(admin, admin.loaded(), new Admin().loaded())) {
+            assertThat(each.tables.partitionCount()).isEqualTo(3 + 2 + 1);
+            assertThat(each.tables.with(Trait.STREAMS).values()).containsExactly(each.record());
+            assertThat(each.tables.with(Trait.DELETING)).isEmpty();
+        }
+        admin.change(record -> record.changed(record.table().withStatus(TableStatus.DELETING)));
+        assertThat(admin.tables.with(Trait.DELETING)).containsOnlyKeys(TABLE);
+        admin.beginRemoval();
+        admin.finish();
+        assertThat(admin.tables.partitionCount()).isZero();
+        assertThat(Trait.values()).allMatch(trait -> admin.tables.with(trait).isEmpty());
     }
 
     private static UnaryOperator<TableRecord> splitting(int position, long group) {
