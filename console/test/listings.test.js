@@ -12,9 +12,10 @@ await page.clock.install();
 
 /** Answers a listing whose last partition is special. */
 async function serve(operation, member, rowOf) {
-  const server = { calls: 0, failsAfter: ALL };
-  await intercept(operation, (route, { StartAfter = 0 }) => {
+  const server = { calls: 0, failsAfter: ALL, table: undefined };
+  await intercept(operation, (route, { StartAfter = 0, Table }) => {
     server.calls++;
+    server.table = Table;
     const ids = Array.from({ length: 1000 }, (_, i) => Number(StartAfter) + i + 1);
     const rows = ids.map((id) => ({
       Group: `${id}`,
@@ -64,7 +65,7 @@ test('a part of the partitions is not called healthy, also after a failure', asy
 
 test('a table is found on the last page', async () => {
   await intercept('DescribeHeat', (route) => route.fulfill({ json: { Partitions: 1, Rows: [] } }));
-  await serve('ListPartitions', 'Partitions', () => ({
+  const server = await serve('ListPartitions', 'Partitions', () => ({
     Heat: 'CALM',
     Items: 0,
     SizeBytes: 0,
@@ -74,4 +75,5 @@ test('a table is found on the last page', async () => {
   await visit(page, 'partitions/last');
   await see(page, ALL_READ);
   assert.deepEqual(await column(2), [`${ALL}`]);
+  assert.equal(server.table, 'last');
 });

@@ -31,7 +31,7 @@ export const useAnswer = (operation, request = {}, everyMillis = REFRESH_MILLIS)
  * @param {(row: R) => boolean} [how.keeps]
  * @param {(a: R, b: R) => number} how.order
  * @param {(rows: R[], before?: S) => S} [how.sum] also gets the rows that are not kept
- * @param {{Table?: string, Account?: string}} [how.only] a table is sought on all pages
+ * @param {{Table?: string, Account?: string}} [how.only] an older cluster ignores it, so a table is sought on all pages
  */
 export function useListing(operation, { rowsOf, keeps = () => true, order, sum, only = {} }) {
   const [fullReads, setFullReads] = useState(0);
@@ -39,7 +39,7 @@ export function useListing(operation, { rowsOf, keeps = () => true, order, sum, 
   /** @typedef {{first: OperatorCallAnswers[K], rows: R[], read: number, kept: number, sums?: S, next?: string}} Read */
   /** @param {AbortSignal} signal @param {(all: Read) => void} partial */
   const load = async (signal, partial) => {
-    let page = await callAsOperator(operation, {}, signal);
+    let page = await callAsOperator(operation, only, signal);
     /** @type {Read} */
     let all = { first: page, rows: [], read: 0, kept: 0 };
     for (let pages = 1; ; pages++) {
@@ -58,7 +58,7 @@ export function useListing(operation, { rowsOf, keeps = () => true, order, sum, 
         return all;
       }
       partial(all);
-      page = await callAsOperator(operation, { StartAfter: all.next }, signal);
+      page = await callAsOperator(operation, { ...only, StartAfter: all.next }, signal);
     }
   };
   const loaded = useLoad(load, [operation, only, fullReads], isLong ? undefined : SLOW_REFRESH_MILLIS);

@@ -127,6 +127,11 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 18, since = FeatureLevel.SPLITS)
     record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
+    /** The same for the tables of one account, or of one name. An empty text selects all. */
+    @Tag(value = 175, since = FeatureLevel.PARTITIONS_OF_TABLE)
+    record ListPartitionsOf(String accountId, String tableName, long after)
+            implements AboutNodes, ReadOnly {}
+
     /** Adds an event that only one node has seen to those of the cluster. */
     @Tag(value = 26, since = FeatureLevel.HEALTH)
     record NoteEvent(String text) implements AboutNodes {}

@@ -193,6 +193,9 @@ public final class FeatureLevel {
     /** Auto-admin lists the groups of one node. */
     public static final int GROUPS_OF_NODE = 10;
 
+    /** Auto-admin lists the partitions of one table. */
+    public static final int PARTITIONS_OF_TABLE = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

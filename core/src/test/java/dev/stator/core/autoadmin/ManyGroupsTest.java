@@ -18,11 +18,15 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
+import dev.stator.core.wire.PartitionReport;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableSettings;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -127,6 +131,41 @@ class ManyGroupsTest {
         assertThat(page.groups()).hasSize(89);
         assertThat(world.ask(new AdminRequest.ListGroupsOf("nobody", 1, 1_000)))
                 .isEqualTo(new AdminResponse.Groups(List.of(), false));
+    }
+
+    @Test
+    void oneTablesPartitionsAreListedWithoutThePagesBeforeIt() {
+        begin(17);
+        world.ask(new AdminRequest.CreateTable(inAccount("2", wanted("table-16"))));
+        world.run(700);
+
+        assertThat(listed(ACCOUNT, "table-16", 0)).hasSize(64);
+        List<PartitionReport> named = listed("", "table-16", 0);
+        assertThat(named.subList(64, named.size())).isNotEmpty().isEqualTo(listed("2", "", 0));
+        assertThat(listed("", "table-16", named.get(9).group().value()))
+                .isEqualTo(named.subList(10, named.size()));
+        assertThat(listed("2", "table-15", 0)).isEmpty();
+        assertThat(
+                        world.ask(
+                                new AdminRequest.ListPartitionsOf(
+                                        "2", "", named.getFirst().group().value())))
+                .isInstanceOf(AdminResponse.Failed.class);
+        var heat =
+                (AdminResponse.Heat)
+                        world.ask(
+                                new AdminRequest.ForwardedRead(
+                                        new GroupCall.DescribeHeat("", "", 1)));
+        assertThat(heat.map().partitions()).isEqualTo(16 * 64 + named.size());
+    }
+
+    private static TableDescriptor inAccount(String account, TableDescriptor table) {
+        return table.withIdentity(new TableIdentity(account, table.name(), table.id(), 0));
+    }
+
+    private List<PartitionReport> listed(String account, String table, long after) {
+        return ((AdminResponse.Partitions)
+                        world.ask(new AdminRequest.ListPartitionsOf(account, table, after)))
+                .partitions();
     }
 
     @Test

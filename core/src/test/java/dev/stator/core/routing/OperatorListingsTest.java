@@ -2,6 +2,7 @@ package dev.stator.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.admin.OperatorResponse;
@@ -68,7 +69,11 @@ class OperatorListingsTest {
                     new RouterPlace(
                             new Address(NODES.get(1).node(), Address.Role.ROUTER, 0),
                             NODES,
-                            "us-east-1"),
+                            "us-east-1",
+                            false,
+                            () -> 0,
+                            () -> Throttling.OFF,
+                            () -> this.featureLevel),
                     RouterLimits.DEFAULT,
                     1,
                     Authorizer.WITHOUT_READER,
@@ -79,6 +84,7 @@ class OperatorListingsTest {
 
     private final List<String> asked = new ArrayList<>();
     private final List<AdminRequest> requests = new ArrayList<>();
+    private int featureLevel = FeatureLevel.HIGHEST;
     private boolean hasQuorum = true;
     private String table = "songs";
     private long reportedLag;
@@ -178,6 +184,21 @@ class OperatorListingsTest {
                                         new ArchiveCall.DescribeArchive(true)),
                                 levelOf(Operation.LIST_ALARMS, new WatchCall.ListAlarms())))
                 .containsOnly(9);
+    }
+
+    @Test
+    void oneTablesPartitionsAreAskedForOnceAllNodesKnowThat() {
+        hasQuorum = false;
+        var call =
+                new GroupCall.ListPartitions(
+                        Optional.of("7"), Optional.empty(), Optional.of("songs"));
+        run(new OperatorRequest(Operation.LIST_PARTITIONS, call));
+        assertThat(requests).containsOnly(new AdminRequest.ListPartitionsOf("", "songs", 7));
+
+        requests.clear();
+        featureLevel = FeatureLevel.PARTITIONS_OF_TABLE - 1;
+        run(new OperatorRequest(Operation.LIST_PARTITIONS, call));
+        assertThat(requests).containsOnly(new AdminRequest.ListPartitions(7));
     }
 
     private int levelOf(Operation operation, OperatorCall<?> call) {

@@ -47,7 +47,7 @@ class FeatureLevelTest {
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
                     "DescribeDiagnostics AdminResponse.Diagnostics ForwardedRead ForwardedWrite AdminResponse.Answered"
                             + " CredentialsDigest RecordsWanted RecordsFound AskNeed NeedTold DescribeAccess AdminResponse.Access"
-                            + " ChangeReplicas ListGroupsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
+                            + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics");
 
     private static int latestIn(Message message) {

@@ -51,7 +51,14 @@ public sealed interface GroupCall<A> extends OperatorCall<A> {
         UNKNOWN
     }
 
-    record ListPartitions(Optional<String> startAfter) implements GroupCall<Partitions> {}
+    /** Below feature level 10 the account and the table are ignored. */
+    record ListPartitions(
+            Optional<String> startAfter, Optional<String> account, Optional<String> table)
+            implements GroupCall<Partitions> {
+        public ListPartitions(Optional<String> startAfter) {
+            this(startAfter, Optional.empty(), Optional.empty());
+        }
+    }
 
     record Partitions(List<Partition> partitions, Optional<String> lastGroup) {}
 

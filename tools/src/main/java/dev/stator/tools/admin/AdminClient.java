@@ -110,9 +110,15 @@ public record AdminClient(WaitingClient client) {
         return all;
     }
 
-    public void partitions(PageConsumer<Partitions> pages)
+    /**
+     * @param table the only one that is needed; an older cluster lists the others too
+     */
+    public void partitions(Optional<String> table, PageConsumer<Partitions> pages)
             throws IOException, InterruptedException {
-        list(ListPartitions::new, Partitions::lastGroup, pages);
+        list(
+                after -> new ListPartitions(after, Optional.empty(), table),
+                Partitions::lastGroup,
+                pages);
     }
 
     /** Returns the archive with the tables of all pages. */

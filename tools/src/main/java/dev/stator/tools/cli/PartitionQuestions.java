@@ -54,7 +54,7 @@ final class PartitionQuestions {
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             try (Rows rows = new Rows(asJson)) {
                 PartitionTable all = new PartitionTable(rows);
-                client.partitions(all::sumUp);
+                client.partitions(Optional.empty(), all::sumUp);
                 all.printTables(out);
             }
             return ToolsCommand.OK;
@@ -84,7 +84,7 @@ final class PartitionQuestions {
             Optional<String> name = Optional.ofNullable(table.getValue());
             try (Rows rows = new Rows(asJson)) {
                 PartitionTable shown = new PartitionTable(rows);
-                client.partitions(page -> shown.list(page, name));
+                client.partitions(name, page -> shown.list(page, name));
                 if (name.isPresent() && rows.isEmpty()) {
                     throw new IOException("there is no table '" + name.get() + "'");
                 }

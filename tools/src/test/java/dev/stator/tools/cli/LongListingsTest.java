@@ -36,6 +36,7 @@ class LongListingsTest {
     private final HttpServer server;
     private final Path directory;
     private final BitSet scrubbed = new BitSet();
+    private volatile Json askedTable = Json.parse("{}");
     private volatile int archivedTables;
     private volatile int failsAfter = PARTITIONS;
 
@@ -61,7 +62,10 @@ class LongListingsTest {
         String members =
                 switch (target.substring(target.indexOf('.') + 1)) {
                     case "ListGroups" -> "'Groups':" + page(after, GROUP);
-                    case "ListPartitions" -> "'Partitions':" + page(after, PARTITION);
+                    case "ListPartitions" -> {
+                        askedTable = call.member("Table");
+                        yield "'Partitions':" + page(after, PARTITION);
+                    }
                     case "ListScrubs" -> "'On':true,'Nodes':[],'Groups':" + page(after, SCRUB);
                     case "DescribeArchive" -> archivedTables == 0 ? ARCHIVE : archivePage(after);
                     default -> "'Nodes':[]";
@@ -160,6 +164,12 @@ class LongListingsTest {
                 .isEqualTo(PARTITIONS);
         failsAfter = 10_000;
         assertThat(admin(1, "partitions", "--json")).isEmpty();
+    }
+
+    @Test
+    void oneTableIsAskedForAndSoughtInTheAnswer() throws Exception {
+        assertThat(admin(1, "partitions", "missing")).isEmpty();
+        assertThat(askedTable).isEqualTo(Json.parse("\"missing\""));
     }
 
     @Test

@@ -52,7 +52,9 @@ public final class NodeAdmin {
             case AdminRequest.ListGroupsOf list ->
                     context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
             case AdminRequest.ListPartitions(long after) ->
-                    context.answerAsLeader(() -> splits.listPartitions(after), reply);
+                    request(new AdminRequest.ListPartitionsOf("", "", after), reply);
+            case AdminRequest.ListPartitionsOf list ->
+                    context.answerAsLeader(() -> splits.listPartitions(list), reply);
             case AdminRequest.NoteEvent(String text) ->
                     context.answerAsLeader(() -> context.journal().noteOfNode(text), reply);
             case AdminRequest.AddNode add ->

@@ -3,6 +3,8 @@ package dev.stator.core.autoadmin.splits;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords;
+import dev.stator.core.autoadmin.reports.ReplicaIndex.Group;
+import dev.stator.core.wire.AdminRequest.ListPartitionsOf;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
@@ -15,14 +17,16 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists the ranges, sizes, heat and splits of partitions for operators. */
 final class PartitionReader {
@@ -41,23 +45,19 @@ final class PartitionReader {
         this.splits = splits;
     }
 
-    AdminResponse list(long afterGroup) {
-        after = afterGroup;
-        TableRecords tables = context.tables();
-        Optional<TableRecord> first =
-                after == 0
-                        ? tables.after(TableSlice.START)
-                        : context.replicas()
-                                .find(new GroupId(after))
-                                .flatMap(group -> tables.find(group.table()))
-                                .filter(record -> !CanaryAccount.owns(record.table()));
-        for (Optional<TableRecord> next = first;
-                next.isPresent() && page.size() <= PAGE_PARTITIONS;
-                next = tables.after(next.get().id())) {
-            TableRecord record = next.get();
-            if (CanaryAccount.owns(record.table())) {
-                continue;
-            }
+    AdminResponse list(ListPartitionsOf request) {
+        after = request.after();
+        TableId first =
+                context.replicas()
+                        .find(new GroupId(after))
+                        .map(Group::table)
+                        .orElse(TableSlice.START);
+        Iterator<TableRecord> rest =
+                after != 0 && first.equals(TableSlice.START)
+                        ? Collections.emptyIterator()
+                        : selected(request.accountId(), request.tableName(), first).iterator();
+        while (rest.hasNext() && page.size() <= PAGE_PARTITIONS) {
+            TableRecord record = rest.next();
             add(record, "", record.table().partitions());
             for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
                 add(record, index.name(), index.placement().partitions());
@@ -70,6 +70,27 @@ final class PartitionReader {
         }
         boolean more = page.size() > PAGE_PARTITIONS;
         return new AdminResponse.Partitions(more ? page.subList(0, PAGE_PARTITIONS) : page, more);
+    }
+
+    /** Returns the tables from this one on, by identifier. An empty text selects all. */
+    private Stream<TableRecord> selected(String account, String name, TableId first) {
+        TableRecords tables = context.tables();
+        Stream<TableRecord> found;
+        if (account.isEmpty() && name.isEmpty()) {
+            found =
+                    Stream.iterate(
+                                    tables.find(first).or(() -> tables.after(first)),
+                                    Optional::isPresent,
+                                    last -> tables.after(last.orElseThrow().id()))
+                            .map(Optional::orElseThrow);
+        } else {
+            found =
+                    (name.isEmpty() ? tables.tablesOf(account) : tables.named(name))
+                            .stream()
+                                    .filter(record -> record.id().compareTo(first) >= 0)
+                                    .sorted(Comparator.comparing(TableRecord::id));
+        }
+        return found.filter(record -> isAskedFor(record, account, name));
     }
 
     private void add(TableRecord record, String index, List<PartitionDescriptor> partitions) {
@@ -96,17 +117,14 @@ final class PartitionReader {
 
     /** Gives rows to the partitions whose peaks are the highest. */
     AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.Window window) {
-        Set<TableId> hottest = hottestTables(request, window);
+        Map<TableId, TableRecord> tables = new TreeMap<>();
+        Stream.concat(
+                        selected(request.account(), request.table(), TableSlice.START)
+                                .limit(HEAT_ROWS),
+                        hottestTables(request, window))
+                .forEach(record -> tables.put(record.id(), record));
         List<Candidate> all = new ArrayList<>();
-        int partitions = 0;
-        for (TableRecord record : context.tables().all()) {
-            if (!isAskedFor(record, request)) {
-                continue;
-            }
-            partitions += record.table().partitionCount();
-            if (all.size() >= HEAT_ROWS && !hottest.contains(record.id())) {
-                continue;
-            }
+        for (TableRecord record : tables.values()) {
             BiConsumer<String, List<PartitionDescriptor>> add =
                     (index, owned) -> {
                         for (PartitionDescriptor each : owned) {
@@ -136,10 +154,25 @@ final class PartitionReader {
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - window.fromNanos());
         return new AdminResponse.Heat(
                 new HeatMap(
-                        context.wallMillis() - ageMillis, window.stepSeconds(), partitions, rows));
+                        context.wallMillis() - ageMillis,
+                        window.stepSeconds(),
+                        count(request),
+                        rows));
     }
 
-    private Set<TableId> hottestTables(GroupCall.DescribeHeat request, HeatHistory.Window window) {
+    private int count(GroupCall.DescribeHeat request) {
+        return request.account().isEmpty() && request.table().isEmpty()
+                ? context.tables().partitionCount()
+                        - count(context.tables().tablesOf(CanaryAccount.ID).stream())
+                : count(selected(request.account(), request.table(), TableSlice.START));
+    }
+
+    private static int count(Stream<TableRecord> tables) {
+        return tables.mapToInt(record -> record.table().partitionCount()).sum();
+    }
+
+    private Stream<TableRecord> hottestTables(
+            GroupCall.DescribeHeat request, HeatHistory.Window window) {
         return window.groups().stream()
                 .map(group -> Map.entry(group, window.peak(group)))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
@@ -149,17 +182,14 @@ final class PartitionReader {
                                 .tableOf(peak.getKey())
                                 .flatMap(context.tables()::find)
                                 .stream())
-                .filter(record -> isAskedFor(record, request))
-                .limit(HEAT_ROWS)
-                .map(TableRecord::id)
-                .collect(Collectors.toSet());
+                .filter(record -> isAskedFor(record, request.account(), request.table()))
+                .limit(HEAT_ROWS);
     }
 
-    private static boolean isAskedFor(TableRecord record, GroupCall.DescribeHeat request) {
-        String account = record.table().accountId();
+    private static boolean isAskedFor(TableRecord record, String account, String name) {
         return !CanaryAccount.owns(record.table())
-                && (request.account().isEmpty() || request.account().equals(account))
-                && (request.table().isEmpty() || request.table().equals(record.table().name()));
+                && (account.isEmpty() || account.equals(record.table().accountId()))
+                && (name.isEmpty() || name.equals(record.table().name()));
     }
 
     private PartitionReport report(

@@ -8,6 +8,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.autoadmin.splits.SplitSelector.Wish;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SplitMessage;
@@ -81,11 +82,8 @@ public final class SplitCoordinator {
         return findings;
     }
 
-    /**
-     * Returns the page of partitions that follows the given group; zero asks for the first page.
-     */
-    public AdminResponse listPartitions(long afterGroup) {
-        return new PartitionReader(context, this).list(afterGroup);
+    public AdminResponse listPartitions(AdminRequest.ListPartitionsOf request) {
+        return new PartitionReader(context, this).list(request);
     }
 
     public AdminResponse describeHeat(GroupCall.DescribeHeat request) {

@@ -7,6 +7,7 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.admin.GroupCall;
@@ -23,9 +24,15 @@ final class PartitionListing {
 
     /** The nodes are asked who leads, because the control plane's word may be old. */
     static void list(GroupCall.ListPartitions call, OperationContext context) {
+        long after = CallMembers.after(call.startAfter());
+        String account = CallMembers.bounded("Account", call.account().orElse(""), NAME_LENGTH_MAX);
+        String table = CallMembers.bounded("Table", call.table().orElse(""), NAME_LENGTH_MAX);
         ControlPlane.forward(
                 context,
-                new AdminRequest.ListPartitions(CallMembers.after(call.startAfter())),
+                (account + table).isEmpty()
+                                || context.featureLevel() < FeatureLevel.PARTITIONS_OF_TABLE
+                        ? new AdminRequest.ListPartitions(after)
+                        : new AdminRequest.ListPartitionsOf(account, table, after),
                 AdminResponse.Partitions.class,
                 page ->
                         context.askEachNode(
