@@ -79,14 +79,18 @@ public class ApiCall implements Router.Requester {
         return exchange.requestId().toString();
     }
 
+    LoopContext loop() {
+        return exchange.loop();
+    }
+
     /** Which of the server's event loops the connection belongs to, from 0. */
     public int eventLoopIndex() {
-        return exchange.loop().index();
+        return loop().index();
     }
 
     /** The event loop of the connection. */
     public EventLoop eventLoop() {
-        return exchange.loop().eventLoop();
+        return loop().eventLoop();
     }
 
     @Override
@@ -107,7 +111,7 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public boolean meetsOverload() {
-        return exchange.loop().turns().isOverloaded();
+        return loop().turns().isOverloaded();
     }
 
     @Override

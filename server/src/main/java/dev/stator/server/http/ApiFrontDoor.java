@@ -154,8 +154,7 @@ final class ApiFrontDoor {
                             exchange::fail, () -> exchange.respond(responses.healthy(exchange)));
             return;
         } else if (reads && target.pathAndQuery().equals(READY)) {
-            exchange.asksReadiness();
-            handler.handle(new ApiCall(PROBE, NOBODY, exchange));
+            probe(exchange);
             return;
         } else if (method.equals(HttpMethod.OPTIONS) && exchange.origin() != null) {
             exchange.respond(HttpResponses.preflight(exchange, request));
@@ -168,6 +167,16 @@ final class ApiFrontDoor {
             }
         }
         exchange.respond(HttpResponses.unknown(exchange));
+    }
+
+    /** A busy loop refuses writes for seconds after a pause, such as that of opening replicas. */
+    private void probe(Exchange exchange) {
+        exchange.asksReadiness();
+        if (exchange.arrivedInPause()) {
+            exchange.fail(new ApiError.ServiceUnavailable("The server is resuming after a pause"));
+        } else {
+            handler.handle(new ApiCall(PROBE, NOBODY, exchange));
+        }
     }
 
     /**

@@ -192,6 +192,12 @@ final class Exchange extends AuditedRequest {
                 .mayHaveHeld(times.headAtNanos, times.notBeforeNanos, System.nanoTime());
     }
 
+    /** Returns whether a request on a new connection would have followed a pause. */
+    boolean arrivedInPause() {
+        return loop().pauses()
+                .mayHaveHeld(times.headAtNanos, OptionalLong.empty(), System.nanoTime());
+    }
+
     @Override
     BodyExcerpt excerpt() {
         return connection.excerptOf(head);

@@ -153,6 +153,22 @@ class WireTest {
         }
     }
 
+    @Test
+    void aServerThatRefusesWritesAfterAPauseIsNotReady() throws Exception {
+        ApiHandler pausing =
+                call -> {
+                    call.loop().pauses().onTick(System.nanoTime() - LoopPauses.PAUSE_NANOS);
+                    Servers.ECHO.handle(call);
+                };
+        String ask = "GET /ready HTTP/1.1\r\nHost: a\r\n\r\n";
+        try (HttpServer alone = Servers.start(pausing);
+                RawClient other = new RawClient(alone)) {
+            assertThat(other.send(ask + ask).read(2))
+                    .extracting(Response::status)
+                    .containsExactly(200, 503);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
