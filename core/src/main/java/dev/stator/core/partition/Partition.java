@@ -103,6 +103,7 @@ public final class Partition {
     private long changedLsn;
 
     private @Nullable Urgency urgency;
+    private @Nullable UndecidedWrites undecided;
 
     private PartitionState state;
     private byte[] encodedState;
@@ -286,8 +287,8 @@ public final class Partition {
     }
 
     /**
-     * This replica leads no more, or is to be closed. Every write that waits is answered. Reads
-     * that were let through go on.
+     * This replica leads no more, or is to be closed. Every write that waits is answered, but for
+     * the {@link UndecidedWrites}. Reads that were let through go on.
      */
     public void stopLeading() {
         if (serving.leading()) {
@@ -295,7 +296,10 @@ public final class Partition {
             term++;
             readsRows = false;
             changesRecords = false;
-            writes.abandon(state.maxDeleteMicros());
+            List<PendingWrite> proposed = writes.abandon(state.maxDeleteMicros());
+            if (!proposed.isEmpty()) {
+                undecided = new UndecidedWrites(host, state.appliedBallot(), proposed);
+            }
             ownCommands.abandon();
             expiry.stop();
             splitProposer.abandon();
@@ -309,6 +313,9 @@ public final class Partition {
      */
     public void close() {
         stopLeading();
+        if (undecided != null) {
+            undecided.close();
+        }
         reads.close();
         items.close();
     }
@@ -351,6 +358,10 @@ public final class Partition {
         }
         items.committed(entry.lsn(), effects.items());
         reads.committed(entry.lsn(), effects.items());
+        if (undecided != null) {
+            undecided.committed(entry);
+            undecided = undecided.isEmpty() ? null : undecided;
+        }
         urgency = null;
         if (serving.leading()) {
             if (effects.newExpirySeconds() != 0) {
@@ -669,11 +680,15 @@ public final class Partition {
     }
 
     /**
-     * Deletes items whose time to live has passed.
+     * Deletes items whose time to live has passed, and gives up overdue {@link UndecidedWrites}.
      *
      * @return for how long nothing is to be done; {@code Long.MAX_VALUE} for ever
      */
     public long expireItems(long nowNanos) {
+        if (undecided != null && !undecided.isEmpty()) {
+            undecided.expire();
+            return UndecidedWrites.LOOK_EVERY_NANOS; // No leader serves here meanwhile.
+        }
         if (!serving.leading()) {
             return Long.MAX_VALUE;
         }

@@ -78,7 +78,11 @@ final class ScriptedHost implements PlainPartitionHost {
     int featureLevel = FeatureLevel.HIGHEST;
     boolean wantsFlush;
 
-    record TestCaller(int id, boolean isOfBatch) implements Caller {
+    record TestCaller(int id, boolean isOfBatch, boolean hasDeadline) implements Caller {
+        TestCaller(int id, boolean isOfBatch) {
+            this(id, isOfBatch, false);
+        }
+
         TestCaller(int id) {
             this(id, false);
         }

@@ -38,6 +38,11 @@ record RemoteCaller(
     }
 
     @Override
+    public boolean hasDeadline() {
+        return waiter.hasDeadline();
+    }
+
+    @Override
     public long account() {
         return waiter.account();
     }
