@@ -134,10 +134,11 @@ final class HeldCopies {
 
     /** Replaces the copies that the archivist would discard by their digests. */
     void dropFolded() throws IOException {
-        Map<GroupId, Long> reached = reached();
+        Map<GroupId, Long> reached = new TreeMap<>(reached());
         for (Held held : files) {
-            for (GroupId group : List.copyOf(held.stretches.keySet())) {
-                long lsn = reached.getOrDefault(group, 0L);
+            for (Map.Entry<GroupId, Long> told : reached.entrySet()) {
+                GroupId group = told.getKey();
+                long lsn = told.getValue();
                 if (held.stretches.getOrDefault(group, List.of()).stream()
                         .allMatch(stretch -> stretch.lsn() <= lsn)) {
                     held.settle(group).forEach(spool::give);
