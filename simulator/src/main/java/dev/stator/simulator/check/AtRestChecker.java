@@ -95,7 +95,7 @@ public final class AtRestChecker {
             }
             first = memDs;
         }
-        for (TableDescriptor table : first.map(MemDs::tables).orElse(List.of())) {
+        for (TableDescriptor table : first.map(AtRestChecker::tablesOf).orElse(List.of())) {
             for (ReplicaDescriptor group : SimulatedCluster.groupsOf(table)) {
                 ReplicaDescriptor present = cluster.present(group);
                 groups.put(group.group(), cluster.keepsLogReplica(present) ? present : group);
@@ -112,6 +112,12 @@ public final class AtRestChecker {
             }
         }
         return Optional.empty();
+    }
+
+    private static List<TableDescriptor> tablesOf(MemDs memDs) {
+        return memDs.firstOutlines(memDs.tableCount()).stream()
+                .map(table -> memDs.find(table.accountId(), table.name()).orElseThrow())
+                .toList();
     }
 
     private static boolean leads(SimulatedNode node, GroupId group) {
