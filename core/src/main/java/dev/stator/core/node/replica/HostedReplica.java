@@ -299,7 +299,13 @@ public final class HostedReplica
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
         long expiryNanos = storage.expireItems();
         logShare.update(this);
-        return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
+        if (feeds || indexes.holdsCut()) {
+            return 0;
+        }
+        // A candidate that named a time would lose its place in the queue.
+        return idleNanos == ReplicationGroup.AWAITS_TURN
+                ? idleNanos
+                : Math.min(idleNanos, expiryNanos);
     }
 
     @Override
