@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
@@ -9,12 +10,14 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +74,14 @@ final class BaseOrders {
         }
         examinedAtNanos = context.nowNanos();
         orders.keySet().removeIf(group -> !status.wantsBase(group));
-        orders.entrySet().removeIf(entry -> hasFailed(entry.getKey(), entry.getValue(), status));
+        // Many orders ask the same of the manifest. The map is never iterated.
+        Map<Vouched, Boolean> known = new HashMap<>();
+        Predicate<Vouched> isFolded =
+                uploads ->
+                        known.computeIfAbsent(
+                                uploads,
+                                _ -> status.manifest().hasFolded(uploads.node(), uploads.runs()));
+        orders.entrySet().removeIf(entry -> hasFailed(entry.getKey(), entry.getValue(), isFolded));
         Map<NodeId, Integer> counts = new TreeMap<>();
         orders.values().forEach(order -> counts.merge(order.node, 1, Integer::sum));
         int before = orders.size();
@@ -96,7 +106,7 @@ final class BaseOrders {
         return orders.size() > before;
     }
 
-    private boolean hasFailed(GroupId group, Order order, ArchiveStatus status) {
+    private boolean hasFailed(GroupId group, Order order, Predicate<Vouched> isFolded) {
         if (context.failures().isAway(order.node) || !isMember(order.node, group)) {
             return true;
         }
@@ -112,7 +122,7 @@ final class BaseOrders {
             order.idleSinceNanos = answer.get().askedNanos();
         }
         return answer.get().askedNanos() - order.idleSinceNanos >= IDLE_NANOS
-                && status.manifest().hasFolded(order.node, order.uploadsWhenIdle);
+                && isFolded.test(new Vouched(order.node, order.uploadsWhenIdle));
     }
 
     private boolean isMember(NodeId node, GroupId group) {

@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
@@ -196,7 +197,7 @@ final class BackupRules {
     /** Returns whether a restore reads the backup, or is about to. */
     boolean isRead(Backup backup) {
         return reserved.contains(backup.key())
-                || context.tables().all().stream()
+                || context.tables().with(Trait.RESTORING).values().stream()
                         .anyMatch(record -> reads(record.table(), backup));
     }
 
