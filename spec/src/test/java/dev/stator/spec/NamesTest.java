@@ -64,6 +64,7 @@ class NamesTest {
                     "Metadata",
                     "Parts",
                     "Archiving",
+                    "Sectioning",
                     "Spooling",
                     "Healing",
                     "Global");

@@ -202,6 +202,7 @@ final class FoldedWrites {
                         0,
                         FeatureLevel.HIGHEST,
                         List.of(),
+                        List.of(),
                         List.of());
         cpuNanos -= ClosedLoop.processCpuNanos();
         boolean hasMore = true;

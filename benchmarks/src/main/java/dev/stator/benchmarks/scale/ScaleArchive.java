@@ -1,10 +1,12 @@
 package dev.stator.benchmarks.scale;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.Dating;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.key.KeyRange;
@@ -35,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +59,7 @@ final class ScaleArchive implements AutoCloseable {
      * The latest manifest.
      *
      * @param windows the tables that can be restored
+     * @param slowestMillis the end of the window that is furthest behind
      * @param writtenBytes by its publication, which stores it twice
      * @param publishMillis from the start of the archivist's step until its last object was stored
      */
@@ -63,6 +67,7 @@ final class ScaleArchive implements AutoCloseable {
             long number,
             long groups,
             long windows,
+            long slowestMillis,
             long writtenBytes,
             long publishMillis,
             String error) {}
@@ -88,6 +93,7 @@ final class ScaleArchive implements AutoCloseable {
                     _ -> List.of());
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final StepThread uploads;
+    private final LongAdder demandedMarks = new LongAdder();
     private volatile String failure = "";
 
     ScaleArchive() {
@@ -117,12 +123,21 @@ final class ScaleArchive implements AutoCloseable {
         nodes.removeIf(node -> node.id.equals(id));
     }
 
+    /** Returns the watermarks that stand-ins have given out of turn since the last call. */
+    long takeDemandedMarks() {
+        return demandedMarks.sumThenReset();
+    }
+
     Figures figuresOf(ArchiveStatus status) {
         Written written = manifests.getOrDefault(status.manifest().number(), new Written(0, 0));
         return new Figures(
                 status.manifest().number(),
                 status.moments().reachedLsns().size(),
                 status.windows().size(),
+                status.windows().stream()
+                        .mapToLong(window -> window.latestMicros() / 1_000)
+                        .min()
+                        .orElse(0),
                 written.bytes(),
                 written.lastMillis() - status.manifest().publishedMillis(),
                 failure + status.lastError());
@@ -152,6 +167,7 @@ final class ScaleArchive implements AutoCloseable {
         private final Uploader uploader;
 
         private List<ArchiveOrders.Base> taken = List.of();
+        private long periodicNanos;
 
         Node(NodeId id, Supplier<List<Led>> led) {
             this.id = id;
@@ -173,18 +189,21 @@ final class ScaleArchive implements AutoCloseable {
                             periodNanos,
                             MILLISECONDS.toMicros(LAG_MILLIS));
             // Real nodes start at different times, so their uploads are spread over the period.
-            uploader =
-                    new Uploader(
-                            spool,
-                            this,
-                            setup,
-                            List.of(this),
-                            System.nanoTime() - random.nextLong(periodNanos));
+            periodicNanos = System.nanoTime() - random.nextLong(periodNanos);
+            uploader = new Uploader(spool, this, setup, List.of(this), periodicNanos);
         }
 
         @Override
-        public void mark(long wantedMicros, long demand, Runnable then) {
+        public void mark(Marks.Order order, Runnable then) {
+            boolean isInTurn =
+                    NANOSECONDS.toMillis(System.nanoTime() - periodicNanos)
+                            >= UPLOAD_MILLIS - STEP_MILLIS;
+            periodicNanos = order.tables().isEmpty() ? System.nanoTime() : periodicNanos;
             for (Led each : led.get()) {
+                if (!order.tables().isEmpty() && !order.tables().contains(each.table())) {
+                    continue;
+                }
+                demandedMarks.add(isInTurn && order.tables().isEmpty() ? 0 : 1);
                 Dating now =
                         new Dating(MILLISECONDS.toMicros(wallClockMillis()), Dating.Doubt.NONE);
                 spool.give(
@@ -193,8 +212,8 @@ final class ScaleArchive implements AutoCloseable {
                                 each.table(),
                                 0,
                                 each.range(),
-                                wantedMicros,
-                                demand,
+                                order.wantedMicros(),
+                                order.demand(),
                                 now));
             }
             then.run();

@@ -101,16 +101,17 @@ public final class ScaleCommand implements Callable<Integer> {
         run.idle(IDLE_SECONDS);
         ScaleTables.Times small = run.changes("changes", rounds);
         run.grow(groups);
-        run.manifest();
+        run.archive();
         run.idle(IDLE_SECONDS);
         ScaleTables.Times large = run.changes("changes", rounds);
         run.listings(pages);
+        run.backup();
         if (holdSeconds > 0) {
             run.idle(holdSeconds);
         }
         run.loseNode(true);
         run.takeover();
-        run.manifest();
+        run.archive();
         run.heap();
         out.printf(
                 Locale.ROOT,

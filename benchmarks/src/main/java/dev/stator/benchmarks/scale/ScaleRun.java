@@ -16,8 +16,10 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("AnnotateFormatMethod")
 final class ScaleRun {
     private static final long POLL_MILLIS = 200;
+    private static final long BACKUP_SECONDS_MAX = 900;
 
     private final ScaleCluster cluster;
     private final ScaleTables tables;
@@ -97,8 +100,8 @@ final class ScaleRun {
         row("growth", "%,d tables after %.0f s", tables.count(), seconds());
     }
 
-    /** Waits for a manifest with all groups, and measures the next one. */
-    void manifest() throws IOException, InterruptedException {
+    /** Waits for a manifest with all groups. */
+    void archive() throws IOException, InterruptedException {
         cluster.await(
                 "a manifest of all groups",
                 POLL_MILLIS,
@@ -108,18 +111,50 @@ final class ScaleRun {
                                         it.groups() > tables.groups()
                                                 && it.windows() >= tables.count())
                                 .isPresent());
-        long whole = cluster.manifest().orElseThrow().number();
-        cluster.await(
-                "the next manifest",
-                POLL_MILLIS,
-                () -> cluster.manifest().filter(it -> it.number() > whole).isPresent());
-        ScaleArchive.Figures next = cluster.manifest().orElseThrow();
-        require(next.error().isEmpty(), "the archive has failed: " + next.error());
+        row("archive", "all groups are in a manifest after %.0f s", seconds());
+    }
+
+    /** Measures the manifests until a backup is available, and all tables have reached its time. */
+    void backup() throws IOException, InterruptedException {
+        long before = cluster.manifest().orElseThrow().number();
+        long calledMillis = System.currentTimeMillis();
+        var _ = cluster.archive.takeDemandedMarks();
+        String table = "{\"TableName\":\"" + ScaleTables.name(0) + "\"";
+        admin.client().ask("CreateBackup", table + ",\"BackupName\":\"scale\"}");
+        Map<Long, ScaleArchive.Figures> manifests = new TreeMap<>();
+        double available = 0;
+        for (long slowestMillis = 0; available == 0 || slowestMillis < calledMillis; ) {
+            require(
+                    seconds() < BACKUP_SECONDS_MAX,
+                    "the backup or a recovery window does not advance");
+            Thread.sleep(POLL_MILLIS);
+            ScaleArchive.Figures latest = cluster.manifest().orElseThrow();
+            require(latest.error().isEmpty(), "the archive has failed: " + latest.error());
+            manifests.put(latest.number(), latest);
+            slowestMillis = latest.slowestMillis();
+            if (available == 0
+                    && admin.client()
+                            .ask("ListBackups", table + "}")
+                            .toString()
+                            .contains("AVAILABLE")) {
+                available = seconds();
+            }
+        }
+        manifests.remove(before);
+        var bytes =
+                manifests.values().stream().mapToLong(it -> it.writtenBytes()).summaryStatistics();
+        var millis =
+                manifests.values().stream().mapToLong(it -> it.publishMillis()).summaryStatistics();
         row(
-                "manifest",
-                "one of all groups takes %,d ms, and writes %,d KB",
-                next.publishMillis(),
-                next.writtenBytes() / 1_000);
+                "CreateBackup",
+                "available after %.0f s and %,d watermarks out of turn; all tables reach its time after %.0f s; a manifest writes %,.0f KB in %,.0f ms, at most %,d KB and %,d ms",
+                available,
+                cluster.archive.takeDemandedMarks(),
+                seconds(),
+                bytes.getAverage() / 1_000,
+                millis.getAverage(),
+                bytes.getMax() / 1_000,
+                millis.getMax());
     }
 
     void idle(int seconds) throws IOException, InterruptedException {
@@ -272,23 +307,22 @@ final class ScaleRun {
                 "the next auto-admin has other partitions");
     }
 
-    /** Ends the real nodes one by one, and measures what each frees. */
+    /** Ends the leading node, and measures what that frees. */
     void heap() throws IOException {
         NodeId leader = cluster.leader();
         cluster.silence();
         long all = liveBytes();
         cluster.kill(leader);
-        long withoutLeader = liveBytes();
-        cluster.kill(cluster.realNodes().getFirst());
         row(
                 "heap",
-                "%,d MiB on the leading node, %,d MiB on another member of the system group",
-                (all - withoutLeader) >> 20,
-                (withoutLeader - liveBytes()) >> 20);
+                "%,d MiB on the leading node, of %,d MiB in the process",
+                (all - liveBytes()) >> 20,
+                all >> 20);
     }
 
     private static long liveBytes() {
         System.gc();
+        System.gc(); // What a cleaner has released meanwhile.
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

@@ -296,10 +296,10 @@ public final class StorageShard {
         parts.reports.sender().become(nodes);
     }
 
-    /** Gives the spool the marks of the shard's leaders; see {@link Marks#markAll}. */
-    public void mark(long wantedMicros, long demand, long now) {
+    /** Gives the spool the marks of the shard's leaders. */
+    public void mark(Marks.Order order, long now) {
         shard.beginEvent(now);
-        replicas.markAll(wantedMicros, demand);
+        replicas.mark(order);
     }
 
     /** Takes the present orders for bases of the shard's groups. */

@@ -19,6 +19,7 @@ import java.util.List;
  * @param level the feature level in force
  * @param acceptedLosses the tables whose {@link ArchivedMoments#losses} the operator gives up
  * @param needs one for each epoch that the cluster has left, wherever that lies
+ * @param demanded the tables of the demand that is under way, whose marks go into the next manifest
  */
 public record ArchiveAssignment(
         Claim claim,
@@ -29,8 +30,10 @@ public record ArchiveAssignment(
         long checkDemand,
         int level,
         List<TableId> acceptedLosses,
-        List<Need> needs) {
+        List<Need> needs,
+        List<TableId> demanded) {
     public ArchiveAssignment {
+        demanded = List.copyOf(demanded);
         vouched = List.copyOf(vouched);
         tables = AssignedTables.of(tables);
         pins = List.copyOf(pins);

@@ -15,10 +15,8 @@ import java.util.Optional;
  * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}.
  *     See {@link #TABLES_MAX}
  * @param bases the bases that this node is to take; one that is no longer named may be given up
- * @param demand each change to a value other than zero asks the node's leaders for marks, and the
- *     node for an upload, at once
- * @param folded empty if the node is to upload every entry. Otherwise it may hold back those of
- *     groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}
+ * @param demand each change to a value other than zero asks the node for the marks of the {@link
+ *     #demanded} tables and for an upload, at once
  */
 public record ArchiveOrders(
         long epoch,
@@ -26,12 +24,15 @@ public record ArchiveOrders(
         List<TableId> tables,
         List<Base> bases,
         long demand,
-        @Tail(since = FeatureLevel.HELD_COPIES) Optional<Folded> folded) {
+        @Tail(since = FeatureLevel.HELD_COPIES) Optional<Detail> detail) {
     /** How many bases one node is asked for at a time. */
     public static final int BASES_MAX = 64;
 
     /** Where all tables are archived, orders name only so many, the newest. */
     public static final int TABLES_MAX = 128;
+
+    /** A demand for more tables is one for all. */
+    public static final int DEMANDED_MAX = 1_024;
 
     public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
 
@@ -48,6 +49,26 @@ public record ArchiveOrders(
     /** Returns whether a table is too old to be named, even if it is archived. */
     public boolean omits(TableId table) {
         return spoolsAll && tables.size() == TABLES_MAX && table.compareTo(tables.getFirst()) < 0;
+    }
+
+    /**
+     * Returns empty if the node is to upload every entry. Otherwise it may hold back those of
+     * groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}.
+     */
+    public Optional<Folded> folded() {
+        return detail.flatMap(Detail::folded);
+    }
+
+    /** Returns the tables whose marks the demand asks for. None stands for all. */
+    public List<TableId> demanded() {
+        return detail.map(Detail::demanded).orElse(List.of());
+    }
+
+    /** See {@link ArchiveOrders#folded} and {@link ArchiveOrders#demanded}. */
+    public record Detail(Optional<Folded> folded, List<TableId> demanded) {
+        public Detail {
+            demanded = List.copyOf(demanded);
+        }
     }
 
     /** How far a published manifest of the epoch has the logs of some groups. */

@@ -1,17 +1,21 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.generator.Withers;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What backups and spools need to know of a published manifest. It stays on the archivist's node.
  *
  * @param wholePins the pins at which the manifest gives all keys of their tables
- * @param reaches by table
+ * @param reaches gives null for a table that the manifest lacks
  * @param givenUp the archived tables that do not fit into the archive's bound of size
  * @param isFull whether pins keep the archive above the size that its bound allows
  * @param losses the moments that damage takes from windows, unless the operator has accepted that
@@ -20,12 +24,13 @@ import java.util.Set;
  *     jump of the wall clock advances it
  * @param clockGaps the moments that are refused because of wrong clocks
  * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries,
- *     or {@link ArchiveOrders.Reached#HOLE}
+ *     or {@link ArchiveOrders.Reached#HOLE}. It may be that of a later manifest
  * @param writesDigest changes with the highest timestamp of any table but the system group's
  */
+@Withers
 public record ArchivedMoments(
         Set<Pin> wholePins,
-        Map<TableId, Reach> reaches,
+        Function<TableId, @Nullable Reach> reaches,
         Set<TableId> givenUp,
         boolean isFull,
         List<Loss> losses,
@@ -33,11 +38,12 @@ public record ArchivedMoments(
         long retentionMicros,
         Map<TableId, List<ArchiveStatus.Gap>> clockGaps,
         Map<GroupId, Long> reachedLsns,
-        long writesDigest) {
+        long writesDigest)
+        implements ArchivedMomentsWithers {
     public static final ArchivedMoments NONE =
             new ArchivedMoments(
-                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of(), Map.of(),
-                    0);
+                    Set.of(), _ -> null, Set.of(), false, List.of(), Map.of(), 0, Map.of(),
+                    Map.of(), 0);
 
     /** The cause of the clock gaps. */
     public static final String WRONG_CLOCK =
@@ -55,6 +61,6 @@ public record ArchivedMoments(
     public record Reach(long demand, long highestMicros) {}
 
     public Reach reachOf(TableId table) {
-        return reaches.getOrDefault(table, new Reach(0, 0));
+        return Objects.requireNonNullElse(reaches.apply(table), new Reach(0, 0));
     }
 }

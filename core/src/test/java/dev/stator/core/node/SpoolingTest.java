@@ -8,6 +8,7 @@ import dev.stator.core.format.ArchiveRecord.Mark;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ArchiveOrders;
@@ -17,6 +18,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,9 +145,10 @@ class SpoolingTest {
                 .containsExactly(lsn, nowMicros, Mark.LAST);
     }
 
-    private List<Mark> markAll() {
+    private List<Mark> markAll(TableId... tables) {
+        Marks.Order order = new Marks.Order(77, 5, List.of(tables));
         List<Mark> marks = new ArrayList<>();
-        group.nodes.forEach(node -> node.after(0, shard -> shard.mark(77, 5, group.nowNanos)));
+        group.nodes.forEach(node -> node.after(0, shard -> shard.mark(order, group.nowNanos)));
         group.runFor(1);
         for (ModelNode node : group.nodes) {
             spool(node).flush();
@@ -165,6 +168,15 @@ class SpoolingTest {
                 .containsExactly(lsn, KeyRange.ALL, 77L, 5L);
         group.runFor(100);
         assertThat(group.committedLsn()).isEqualTo(lsn);
+    }
+
+    @Test
+    void aDemandMarksOnlyItsTables() {
+        group.runFor(100);
+        TableId table = markAll().getFirst().table();
+        TableId other = new TableId(table.value() + 1);
+        assertThat(markAll(other)).isEmpty();
+        assertThat(markAll(table, other)).extracting(Mark::table).containsExactly(table);
     }
 
     @Test

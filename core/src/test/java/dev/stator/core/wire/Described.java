@@ -250,7 +250,7 @@ public final class Described {
                 || (List.of(
                                         "usage",
                                         "tableKeyId",
-                                        "folded",
+                                        "detail",
                                         "write",
                                         "vector",
                                         "search",

@@ -65,7 +65,7 @@ class FeatureLevelTest {
         if (Stream.of("waitMillis=", "isStrict=", "withheldBytes=").anyMatch(text::contains)) {
             return FeatureLevel.WAITING_READS;
         }
-        if (Stream.of("ArchiveOrders.Folded(", "heldGroups=").anyMatch(text::contains)) {
+        if (Stream.of("ArchiveOrders.Detail(", "heldGroups=").anyMatch(text::contains)) {
             return FeatureLevel.HELD_COPIES;
         }
         if (Stream.of("afterTable=", "lastTable=").anyMatch(text::contains)) {

@@ -16,6 +16,7 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
@@ -337,9 +338,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     @Override
-    public void mark(long wantedMicros, long demand, Runnable then) {
+    public void mark(Marks.Order order, Runnable then) {
         loop.execute(() -> {
-            shard.mark(wantedMicros, demand, loop.nowNanos());
+            shard.mark(order, loop.nowNanos());
             then.run();
         });
     }

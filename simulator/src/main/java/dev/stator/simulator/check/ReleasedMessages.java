@@ -82,7 +82,7 @@ final class ReleasedMessages {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     8;
-            case Message.OrderSpool order -> order.orders().folded().isEmpty() ? 9 : UNRELEASED;
+            case Message.OrderSpool order -> order.orders().detail().isEmpty() ? 9 : UNRELEASED;
             case Message.SpoolReported told ->
                     told.report().heldGroups().isEmpty() ? 9 : UNRELEASED;
             case Message.Scrub _,

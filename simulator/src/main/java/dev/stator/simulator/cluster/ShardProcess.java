@@ -15,6 +15,7 @@ import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
@@ -343,9 +344,9 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void mark(long wantedMicros, long demand, Runnable then) {
+    public void mark(Marks.Order order, Runnable then) {
         resume(() -> {
-            shard.mark(wantedMicros, demand, process.clockNanos());
+            shard.mark(order, process.clockNanos());
             then.run();
         });
     }

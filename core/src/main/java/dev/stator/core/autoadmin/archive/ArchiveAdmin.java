@@ -237,9 +237,11 @@ public final class ArchiveAdmin {
                                     table,
                                     () ->
                                             settle(
+                                                    table,
                                                     ACCEPT_NANOS,
                                                     () ->
                                                             settleUntil(
+                                                                    table,
                                                                     () -> !present.hasLost(table),
                                                                     ACCEPT_NANOS,
                                                                     then)));
@@ -248,13 +250,14 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Makes all nodes take marks and upload now, and the archivist fold that.
+     * Makes the leaders of a table take marks, all nodes upload now, and the archivist fold that.
      *
      * @param then runs when that is done or has failed, and after {@code waitNanos} at the latest
      */
-    public void settle(long waitNanos, Runnable then) {
+    public void settle(TableId table, long waitNanos, Runnable then) {
         control.ifPresentOrElse(
-                present -> present.demands().settle(waitNanos, then), () -> context.next(then));
+                present -> present.demands().settle(table, waitNanos, then),
+                () -> context.next(then));
     }
 
     /**
@@ -262,9 +265,9 @@ public final class ArchiveAdmin {
      *
      * @param then runs when it holds, and after {@code waitNanos} at the latest
      */
-    public void settleUntil(BooleanSupplier isDone, long waitNanos, Runnable then) {
+    public void settleUntil(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
         control.ifPresentOrElse(
-                present -> present.demands().await(isDone, waitNanos, then),
+                present -> present.demands().await(table, isDone, waitNanos, then),
                 () -> context.next(then));
     }
 
@@ -281,8 +284,8 @@ public final class ArchiveAdmin {
      * Asks for a demand that begins after this call, and returns its number; zero without an
      * archive.
      */
-    public long demand() {
-        return control.map(present -> present.demands().want()).orElse(0L);
+    public long demand(TableId table) {
+        return control.map(present -> present.demands().want(table)).orElse(0L);
     }
 
     /** Returns why the object store takes no changes at present. */
@@ -319,7 +322,7 @@ public final class ArchiveAdmin {
         if (TimeUnit.MILLISECONDS.toMicros(tickMillis - context.wallMillis())
                 > Dating.TOLERANCE_MICROS) {
             // The next marks end the gap of a clock that was ahead.
-            demand();
+            control.ifPresent(present -> present.demands().wantAll());
         }
         tickMillis = context.wallMillis();
         control.ifPresent(ArchiveControl::tick);

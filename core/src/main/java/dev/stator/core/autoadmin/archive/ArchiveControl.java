@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * and a new epoch begins.
  */
 final class ArchiveControl {
+    private static final int SCRUB_MARKS_MAX = 16_384;
+
     private final AdminContext context;
     private final ArchivePort port;
     private final ArchivedTables tables;
@@ -202,7 +204,8 @@ final class ArchiveControl {
                         checkDemand,
                         context.records().level(),
                         List.copyOf(accepted),
-                        others.needs());
+                        others.needs(),
+                        demands.awaited());
         if (!assignment.equals(assigned)) {
             assigned = assignment;
             port.assign(assignment);
@@ -225,14 +228,18 @@ final class ArchiveControl {
                                 tables.ids(context.records().level()),
                                 bases.of(node.node()),
                                 demands.demand(),
-                                foldedFor(node)));
+                                detailFor(node)));
+    }
+
+    private Optional<ArchiveOrders.Detail> detailFor(ClusterNode node) {
+        return context.records().level() < FeatureLevel.HELD_COPIES || tables.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ArchiveOrders.Detail(foldedFor(node), demands.ordered()));
     }
 
     /** A node that leaves takes its disk along, so it holds nothing back. */
     private Optional<ArchiveOrders.Folded> foldedFor(ClusterNode node) {
-        if (context.records().level() < FeatureLevel.HELD_COPIES
-                || tables.isEmpty()
-                || node.leaves()) {
+        if (node.leaves()) {
             return Optional.empty();
         }
         Map<GroupId, Long> reached =
@@ -262,9 +269,21 @@ final class ArchiveControl {
         events.see(node, told.report().spool());
         long wanted = told.report().doubts().uploadsWanted();
         if (wanted != 0 && wanted != wantedBefore) {
-            demands.want();
+            serveScrub();
         }
         epoch.claim().ifPresent(claim -> take(node, answer.get(), claim));
+    }
+
+    /**
+     * A scrub names no table. In a large archive it gets uploads at once, and marks in their turn.
+     */
+    private void serveScrub() {
+        if (confirmed().map(status -> status.moments().reachedLsns().size()).orElse(0)
+                <= SCRUB_MARKS_MAX) {
+            demands.wantAll();
+        } else {
+            demands.want(TableId.NONE);
+        }
     }
 
     private void take(NodeId node, SpoolPoll.Answer answer, Claim claim) {

@@ -1,21 +1,26 @@
 package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes the archive settle on demand: all nodes take marks and upload, and the archivist folds
- * that. One demand is under way at a time. Who asks meanwhile shares the next one.
+ * Makes the archive settle on demand: the leaders of some tables and of the system group take
+ * marks, all nodes upload, and the archivist folds that. One demand is under way at a time. Who
+ * asks meanwhile shares the next one.
  */
 final class Demands {
     /** Who asks beyond this many does not wait. */
@@ -24,7 +29,7 @@ final class Demands {
     /** A demand that is not served by then is given up, and the rounds slow down again. */
     static final long SERVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private record Waiter(BooleanSupplier isDone, long untilNanos, Runnable then) {}
+    private record Waiter(TableId table, BooleanSupplier isDone, long untilNanos, Runnable then) {}
 
     private final AdminContext context;
     private final SpoolPoll poll;
@@ -38,7 +43,13 @@ final class Demands {
     private long beganNanos;
     private long begun;
     private long ended;
-    private boolean isWanted;
+
+    /** The tables of the next demand. */
+    private final Set<TableId> wanted = new TreeSet<>();
+
+    private boolean areAllWanted;
+    private boolean isForAll;
+    private List<TableId> tables = List.of();
 
     Demands(AdminContext context, SpoolPoll poll, long term) {
         this.context = context;
@@ -51,33 +62,48 @@ final class Demands {
         return demand;
     }
 
+    /** Returns the tables that were named for the demand that is under way. */
+    List<TableId> awaited() {
+        return isUnderWay() ? tables : List.of();
+    }
+
+    /** Returns the tables that orders carry. None stands for all. */
+    List<TableId> ordered() {
+        return isForAll ? List.of() : tables;
+    }
+
     boolean isUnderWay() {
         return begun > ended;
     }
 
     boolean isQuiet() {
-        return !isUnderWay() && !isWanted && waiting.isEmpty();
+        return !isUnderWay() && wanted.isEmpty() && waiting.isEmpty();
     }
 
     /** Asks for a new demand, and returns its number. Numbers rise, also from tenure to tenure. */
-    long want() {
-        isWanted = true;
+    long want(TableId table) {
+        wanted.add(table);
         return PartitionCall.idInTerm(term, begun + 1);
     }
 
+    void wantAll() {
+        areAllWanted = true;
+        want(TableId.NONE);
+    }
+
     /** Runs the action when a demand that begins after this call has ended, or the time is over. */
-    void settle(long waitNanos, Runnable then) {
+    void settle(TableId table, long waitNanos, Runnable then) {
         long next = begun + 1;
-        want();
-        await(() -> ended >= next, waitNanos, then);
+        want(table);
+        await(table, () -> ended >= next, waitNanos, then);
     }
 
     /** Makes demand after demand until the condition holds or the time is over. */
-    void await(BooleanSupplier isDone, long waitNanos, Runnable then) {
+    void await(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
         if (waiting.size() >= WAITING_MAX || isDone.getAsBoolean()) {
             context.next(then);
         } else {
-            waiting.add(new Waiter(isDone, context.nowNanos() + waitNanos, then));
+            waiting.add(new Waiter(table, isDone, context.nowNanos() + waitNanos, then));
         }
     }
 
@@ -90,8 +116,13 @@ final class Demands {
             ended = begun;
         }
         waiting.removeIf(this::releases);
-        if (!isUnderWay() && status.isPresent() && (isWanted || !waiting.isEmpty())) {
-            isWanted = false;
+        if (!isUnderWay() && status.isPresent() && !isQuiet()) {
+            waiting.forEach(waiter -> wanted.add(waiter.table()));
+            wanted.add(TableId.NONE);
+            tables = List.copyOf(wanted);
+            isForAll = areAllWanted || tables.size() > ArchiveOrders.DEMANDED_MAX;
+            wanted.clear();
+            areAllWanted = false;
             begun++;
             beganNanos = context.nowNanos();
             demand = PartitionCall.idInTerm(term, begun);

@@ -146,6 +146,7 @@ public final class BackupAdmin {
                         // Clients of the service count on a small backup being available at once.
                         Backup.Key key = created.backups().getFirst().key();
                         archive.settleUntil(
+                                created.backups().getFirst().table().id(),
                                 () -> records.find(key).filter(Backup::isCreating).isEmpty(),
                                 deadlineNanos - context.nowNanos(),
                                 () -> reply.accept(response));

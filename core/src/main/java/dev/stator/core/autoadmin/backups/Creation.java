@@ -67,7 +67,7 @@ final class Creation {
         this.archive = archive;
         this.rules = rules;
         this.backup = backup;
-        demand = archive.demand();
+        demand = archive.demand(backup.table().id());
         beganNanos = context.nowNanos();
         demandedNanos = beganNanos;
         expectsSinceNanos = beganNanos;
@@ -93,7 +93,7 @@ final class Creation {
         if (nowNanos - demandedNanos
                 >= Math.min(DEMAND_NANOS_MAX, (nowNanos - beganNanos) / DEMAND_SPACING)) {
             demandedNanos = nowNanos;
-            archive.demand();
+            archive.demand(backup.table().id());
         }
     }
 

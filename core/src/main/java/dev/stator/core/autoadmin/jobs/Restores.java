@@ -71,7 +71,11 @@ public final class Restores extends Fills {
         settling.tick(
                 targets().stream()
                         .filter(target -> isUnsettled(restoreOf(target)))
-                        .mapToLong(target -> target.table().identity().createdAtMillis()));
+                        .map(target ->
+                                new Settling.Waiting(
+                                        restoreOf(target).source(),
+                                        target.table().identity().createdAtMillis()))
+                        .toList());
     }
 
     private boolean isUnsettled(Restore restore) {

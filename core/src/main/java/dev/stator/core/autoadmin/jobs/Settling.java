@@ -4,10 +4,10 @@ import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableId;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 
 /** Lets the jobs of one kind wait until the cluster's archive has reached their moments. */
 public final class Settling {
@@ -24,6 +24,8 @@ public final class Settling {
      * waited.
      */
     private static final int DEMAND_SPACING = 10;
+
+    public record Waiting(TableId source, long startedMillis) {}
 
     private final AdminContext context;
     private final ArchiveAdmin archive;
@@ -72,10 +74,10 @@ public final class Settling {
     /**
      * Notes outages, and asks for uploads.
      *
-     * @param startedMillis the beginnings of the jobs whose moments the archive has not reached
+     * @param jobs those whose moments the archive has not reached
      */
-    public void tick(LongStream startedMillis) {
-        OptionalLong youngestMillis = startedMillis.max();
+    public void tick(List<Waiting> jobs) {
+        OptionalLong youngestMillis = jobs.stream().mapToLong(Waiting::startedMillis).max();
         if (youngestMillis.isEmpty()) {
             return;
         }
@@ -87,7 +89,7 @@ public final class Settling {
                 && Math.abs(nowMillis - demandedMillis)
                         >= (nowMillis - youngestMillis.getAsLong()) / DEMAND_SPACING) {
             demandedMillis = nowMillis;
-            archive.settle(0, () -> {});
+            jobs.forEach(job -> archive.demand(job.source()));
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.NodeCall;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +85,7 @@ public final class NodeAdmin {
                                 new RemoveNodeTask(context, archive, needs, request, reply), reply);
         Optional<ClusterNode> node = context.records().nodes().named(request.nodeName());
         if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
-            archive.settle(UPLOAD_NANOS_MAX, submit);
+            archive.settle(TableId.NONE, UPLOAD_NANOS_MAX, submit);
         } else {
             submit.run();
         }

@@ -99,6 +99,7 @@ public final class RecoveryAdmin {
     private void whenOpen(Supplier<AdminResponse> answer, Consumer<AdminResponse> then) {
         Consumer<AdminResponse> once = context.redirectedAtEnd(then);
         archive.settleUntil(
+                TableId.NONE,
                 () -> !isOpening() && !archive.isReading(0),
                 OPENING_NANOS,
                 () -> context.answerAsLeader(answer, once));
@@ -145,6 +146,7 @@ public final class RecoveryAdmin {
         }
         long nowMillis = context.wallMillis();
         archive.settleUntil(
+                table.id(),
                 () ->
                         RestorableTimes.hasReached(archive.window(table.id()), nowMillis)
                                 && archive.aheadOfClock(table.id()).isEmpty(),

@@ -64,7 +64,9 @@ final class Exports implements JobKind {
                 unfinished().stream()
                         .filter(export ->
                                 !settling.hasReached(export.table().id(), export.atMicros()))
-                        .mapToLong(Transfer::startedMillis));
+                        .map(export ->
+                                new Settling.Waiting(export.table().id(), export.startedMillis()))
+                        .toList());
     }
 
     @Override

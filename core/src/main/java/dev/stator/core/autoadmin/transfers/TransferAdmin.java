@@ -143,6 +143,7 @@ public final class TransferAdmin {
         } else if (request.spec().kind() == TransferSpec.Kind.EXPORT) {
             TableId table = request.table().id();
             archive.settleUntil(
+                    table,
                     () ->
                             !archive.isArchived(table)
                                     || (archive.window(table).isPresent() && !archive.isReading(0)),

@@ -108,9 +108,11 @@ public final class HostedReplicas {
         return absent;
     }
 
-    /** See {@link Marks#markAll}. */
-    public void markAll(long wantedMicros, long demand) {
-        marks.markAll(all(), wantedMicros, demand);
+    public void mark(Marks.Order order) {
+        if (order.tables().isEmpty()) {
+            marks.mark(all(), order);
+        }
+        order.tables().forEach(table -> marks.mark(ownership.replicasOf(table.value()), order));
     }
 
     // ---- Start

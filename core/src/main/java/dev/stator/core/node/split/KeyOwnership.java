@@ -15,6 +15,8 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,6 +129,10 @@ public final class KeyOwnership {
                 origin.group(),
                 origin.range());
         port.applyToStore(StoreBatch.removing(origin.group().value(), gone));
+    }
+
+    public Collection<HostedReplica> replicasOf(long table) {
+        return tables.getOrDefault(table, Collections.emptyNavigableMap()).values();
     }
 
     private NavigableMap<PlacementKey, HostedReplica> of(ReplicaDescriptor origin) {

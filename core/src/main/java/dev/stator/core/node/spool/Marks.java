@@ -7,6 +7,7 @@ import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.partition.Partition;
 import dev.stator.model.table.TableId;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -14,22 +15,24 @@ import java.util.OptionalLong;
  * stays asleep. {@link Partition#settle} says why its promise holds.
  */
 public final class Marks {
+    /**
+     * @param wantedMicros the wall clock less the settle lag, read before the time of the current
+     *     event. A clock that is read after a pause may lie beyond the lease.
+     * @param demand see {@link Mark#demand}
+     * @param tables none stands for all
+     */
+    public record Order(long wantedMicros, long demand, List<TableId> tables) {}
+
     private final ShardContext shard;
 
     public Marks(ShardContext shard) {
         this.shard = shard;
     }
 
-    /**
-     * Marks every archived partition that this shard serves.
-     *
-     * @param wantedMicros the wall clock less the settle lag, read before the time of the current
-     *     event. A clock that is read after a pause may lie beyond the lease.
-     * @param demand see {@link Mark#demand}
-     */
-    public void markAll(Collection<HostedReplica> replicas, long wantedMicros, long demand) {
+    /** Marks each archived partition among the replicas that this shard serves. */
+    public void mark(Collection<HostedReplica> replicas, Order order) {
         for (HostedReplica replica : replicas) {
-            mark(replica, wantedMicros, demand);
+            mark(replica, order.wantedMicros(), order.demand());
         }
     }
 

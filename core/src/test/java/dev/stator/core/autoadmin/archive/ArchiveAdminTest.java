@@ -468,6 +468,8 @@ class ArchiveAdminTest {
         world.run(1_200);
         long first = port(NODE_C).orders.demand();
         assertThat(first).isNotZero();
+        assertThat(port(NODE_C).orders.demanded()).as("all, since they are few").isEmpty();
+        assertThat(assignment().demanded()).containsExactly(TableId.NONE);
 
         port(NODE_B).doubts = new ArchiveReport.Doubts(2, List.of());
         port(NODE_C).doubts = new ArchiveReport.Doubts(1, List.of());

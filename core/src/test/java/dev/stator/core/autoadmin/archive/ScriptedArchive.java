@@ -120,7 +120,7 @@ final class ScriptedArchive implements ArchivePort {
                 new ArchiveStatus.Check(0, store.checkServed),
                 new ArchivedMoments(
                         Set.of(),
-                        Map.of(),
+                        _ -> null,
                         Set.of(),
                         false,
                         List.of(),

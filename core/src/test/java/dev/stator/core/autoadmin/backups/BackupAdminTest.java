@@ -76,7 +76,7 @@ class BackupAdminTest {
                     () ->
                             new ArchivedMoments(
                                     wholePins,
-                                    reaches,
+                                    reaches::get,
                                     Set.of(),
                                     isFull,
                                     lostMoments,
@@ -162,6 +162,13 @@ class BackupAdminTest {
 
     private static long momentOf(Backup backup) {
         return backup.moment().orElseThrow().atMicros();
+    }
+
+    @Test
+    void aBackupDemandsOnlyTheMarksOfItsTableAndOfTheSystemGroup() {
+        var _ = create();
+        reach(source, 0);
+        assertThat(leader().demanded).containsExactly(TableId.NONE, source);
     }
 
     @Test

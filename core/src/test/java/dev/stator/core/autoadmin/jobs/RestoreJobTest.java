@@ -610,7 +610,7 @@ class RestoreJobTest {
                 () ->
                         new ArchivedMoments(
                                 Set.of(),
-                                Map.of(),
+                                _ -> null,
                                 Set.of(),
                                 false,
                                 List.of(),

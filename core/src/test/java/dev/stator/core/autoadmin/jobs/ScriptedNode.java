@@ -13,6 +13,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,6 +33,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public String error = "";
     public List<GroupId> wantedBases = List.of();
     public long demand;
+    public List<TableId> demanded = List.of();
     Optional<JobWorker.Found> found = Optional.empty();
     List<JobWorker.Report> reports = List.of();
 
@@ -70,6 +72,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     @Override
     public void obey(ArchiveOrders given) {
         demand = given.demand();
+        demanded = given.demanded();
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
  * @param graceMicros how long a replaced layer stays, so that readers need not begin again
  * @param slackMicros how much more is kept than a window shows, so that there is time to pin its
  *     earliest moment
- * @param sectionGroups a manifest with more groups is large: it is stored in sections of about so
- *     many, and followed by a pause
+ * @param sectionGroups a manifest with more groups is large: it is stored in sections of up to
+ *     twice so many, and followed by a pause
  */
 @Withers
 public record ArchivistOptions(
@@ -71,8 +71,12 @@ public record ArchivistOptions(
 
     /** Returns for how long the changes after a manifest wait for the next one. */
     long pauseMicrosAfter(Manifest manifest) {
-        long groups = manifest.groupCount();
-        return manifest.head().version() < 2 || groups <= sectionGroups
+        // A hold or a part takes about a quarter of a group's time.
+        long rest =
+                manifest.sharing().holds().size()
+                        + manifest.layers().stream().mapToLong(layer -> layer.parts().size()).sum();
+        long groups = Math.max(sectionGroups, manifest.groupCount() + rest / 4);
+        return manifest.sections().isEmpty()
                 ? 0
                 : Math.min(PAUSE_MICROS_MAX, SECTION_PAUSE_MICROS * groups / sectionGroups);
     }

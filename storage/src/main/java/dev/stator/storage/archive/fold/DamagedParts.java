@@ -17,11 +17,8 @@ import java.util.function.Predicate;
 final class DamagedParts {
     private DamagedParts() {}
 
-    /** Gives a table the doubts that follow from a part's new state. */
+    /** Gives a table of a part the doubts that follow from the part's new state. */
     static void note(DraftTable table, Layer.Id layer, Layer.Part before, Optional<Damage> damage) {
-        if (before.oldestMicrosOf(table.id()).isEmpty()) {
-            return;
-        }
         List<Damage.Keys> lost = damage.map(Damage::lost).orElse(List.of());
         table.doubts()
                 .narrow(
@@ -50,9 +47,6 @@ final class DamagedParts {
      * the table keeps quarantined.
      */
     static List<Layer.Id> review(DraftTable table, int level) {
-        if (table.doubts().all().isEmpty()) {
-            return List.of();
-        }
         TableHistory before = table.toHistory();
         if (level < FeatureLevel.MANIFESTS_2) {
             // The manifest cannot tell readers which keys to pass over, so a base does not help.

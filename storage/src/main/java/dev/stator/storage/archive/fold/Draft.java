@@ -45,6 +45,13 @@ final class Draft {
     private final RetentionClock retention;
     private final Holds holds;
     private final WrongClocks clocks;
+    private final DraftSections sections;
+
+    /** Has each table with a chain that is not whole, and each that has lately changed. */
+    private final Set<TableId> unexamined = new TreeSet<>();
+
+    /** Has each table with doubts. */
+    private final Set<TableId> doubted = new TreeSet<>();
 
     /** See {@link DamagedParts}. It is that of the last step. */
     private final Set<Layer.Id> quarantined = new HashSet<>();
@@ -69,6 +76,7 @@ final class Draft {
     private @Nullable AssignedTables named;
 
     private Set<TableId> pinned = Set.of();
+    private Set<TableId> demanded = Set.of();
 
     /**
      * @param number that of the latest manifest, which is above the given one's if it is damaged
@@ -82,6 +90,9 @@ final class Draft {
         finishedMicros = manifest.head().publishedMicros();
         layers = new ArrayList<>(manifest.layers());
         manifest.tables().forEach(table -> tables.put(table.id(), new DraftTable(table)));
+        unexamined.addAll(tables.keySet());
+        doubted.addAll(tables.keySet());
+        sections = new DraftSections(options.sectionGroups());
         findings = new Findings(manifest.findings());
         retention = new RetentionClock(manifest.head().retentionMicros());
         holds = new Holds(manifest, options.isShared());
@@ -173,6 +184,37 @@ final class Draft {
         isChanged = true;
     }
 
+    /** Whatever changes a table must say so, or a large manifest would keep its old state. */
+    void changed(DraftTable table) {
+        isChanged = true;
+        sections.changed(table.id());
+        unexamined.add(table.id());
+    }
+
+    /** Notes a mark that only prolongs a span; see {@link DraftSections}. */
+    void marked(DraftTable table) {
+        isChanged = true;
+        if (demanded.contains(table.id())) {
+            sections.changed(table.id());
+        } else {
+            sections.marked(table.id(), nowMicros);
+        }
+    }
+
+    DraftSections sections() {
+        return sections;
+    }
+
+    /** {@link WantedBases} removes the tables that it finds whole. */
+    Set<TableId> unexamined() {
+        return unexamined;
+    }
+
+    /** Returns all tables that may have a hole or a broken chain. */
+    Stream<DraftTable> unexaminedTables() {
+        return unexamined.stream().flatMap(id -> Stream.ofNullable(tables.get(id)));
+    }
+
     boolean isPublished() {
         return !isChanged && !isPostponed;
     }
@@ -188,18 +230,28 @@ final class Draft {
 
     private void reviewDamage() {
         quarantined.clear();
-        tables.values().forEach(table -> quarantined.addAll(DamagedParts.review(table, level)));
+        for (DraftTable table : doubtedTables()) {
+            quarantined.addAll(DamagedParts.review(table, level));
+            changed(table);
+        }
+    }
+
+    private List<DraftTable> doubtedTables() {
+        doubted.removeIf(id -> !tables.containsKey(id) || tables.get(id).doubts().all().isEmpty());
+        return doubted.stream().flatMap(id -> Stream.ofNullable(tables.get(id))).toList();
     }
 
     /** Returns the next manifest, and goes on as the draft of the one after it. */
     Manifest finish(List<Folded> folded) {
         if (nowMicros - finishedMicros > SILENCE_MICROS) {
-            tables.values().forEach(table -> table.postponeEnd(endMicros()));
+            tables.values().forEach(table -> changedIf(table.postponeEnd(endMicros()), table));
         }
         finishedMicros = nowMicros;
-        clocks.finish();
+        doubtedTables().forEach(this::changed);
+        List<DraftTable> stored = new ArrayList<>(sections.choose(tables, nowMicros));
+        clocks.finish(stored);
 
-        for (DraftTable table : List.copyOf(tables.values())) {
+        for (DraftTable table : stored) {
             if (!table.hasExpired(retentionMicros(), slackMicros(table))) {
                 table.settleIfLast();
             } else if (table.isPinned()) {
@@ -208,25 +260,36 @@ final class Draft {
                 tables.remove(table.id());
             }
         }
-        tables.values().forEach(table -> table.age(retentionMicros(), slackMicros(table)));
+        stored.removeIf(table -> !tables.containsKey(table.id()));
+        stored.forEach(table -> table.age(retentionMicros(), slackMicros(table)));
         reviewDamage();
         findings.closeIf(this::isOver);
         isChanged = false;
         isPostponed = false;
         number++;
-        return new Manifest(
+        Manifest.Head head =
                 new Manifest.Head(
                         level >= FeatureLevel.MANIFESTS_2 ? 2 : 1,
                         number,
                         token,
                         nowMicros,
                         fullMergeMicros,
-                        retention.micros()),
+                        retention.micros());
+        List<TableHistory> histories = stored.stream().map(DraftTable::toHistory).toList();
+        return new Manifest(
+                head,
                 folded,
                 layers,
-                histories(),
+                histories,
                 findings.all(),
-                holds.toSharing());
+                holds.toSharing(),
+                sections.renew(head, folded, histories, tables.size()));
+    }
+
+    void changedIf(boolean hasChanged, DraftTable table) {
+        if (hasChanged) {
+            changed(table);
+        }
     }
 
     /** Returns how much more than its own period is kept of a table. */
@@ -249,13 +312,12 @@ final class Draft {
                         .toList();
     }
 
-    private List<TableHistory> histories() {
-        return tables.values().stream().map(DraftTable::toHistory).toList();
-    }
-
-    Map<TableId, Reach> reaches() {
-        Map<TableId, Reach> reaches = new TreeMap<>();
-        tables.forEach((id, table) -> reaches.put(id, table.reach()));
+    /** Returns those of the tables of the manifest that was just finished. */
+    Map<TableId, Reach> reaches(Manifest finished) {
+        Map<TableId, Reach> reaches = new HashMap<>();
+        for (TableHistory table : finished.tables()) {
+            reaches.put(table.id(), Objects.requireNonNull(tables.get(table.id())).reach());
+        }
         return reaches;
     }
 
@@ -272,12 +334,17 @@ final class Draft {
         takesEveryTable = true;
     }
 
+    @Nullable DraftTable find(TableId id) {
+        return tables.get(id);
+    }
+
     /** Returns the table, unless its records are of no use. */
     @Nullable DraftTable table(TableId id) {
         if (takesEveryTable && !tables.containsKey(id)) {
             DraftTable added = new DraftTable(id, nowMicros);
             var _ = added.keepFor(TimeUnit.DAYS.toMicros(1), 0, nowMicros);
             tables.put(id, added);
+            unexamined.add(id);
         }
         DraftTable table = tables.get(id);
         return table == null || table.isGivenUp() ? null : table;
@@ -298,19 +365,22 @@ final class Draft {
                         named == null || !assignment.contradictions().isEmpty()
                                 ? tables.keySet()
                                 : pinned);
-        Stream.concat(next.notIn(before), before.notIn(next)).forEach(concerned::add);
+        List<TableId> changedIds = Stream.concat(next.notIn(before), before.notIn(next)).toList();
+        unexamined.addAll(changedIds);
+        concerned.addAll(changedIds);
         concerned.addAll(pins.keySet());
         concerned.addAll(assignment.acceptedLosses());
         named = next;
         pinned = pins.keySet();
+        demanded = Set.copyOf(assignment.demanded());
         for (TableId id : concerned) {
             DraftTable table = follow(id, next.find(id));
             if (table == null) {
                 continue;
             }
-            isChanged |= table.pin(pins.getOrDefault(id, List.of()));
+            changedIf(table.pin(pins.getOrDefault(id, List.of())), table);
             if (assignment.acceptedLosses().contains(table.id())) {
-                isChanged |= table.doubts().accept();
+                changedIf(table.doubts().accept(), table);
             }
             for (Contradiction contradiction : assignment.contradictions()) {
                 DraftChain chain = table.find(contradiction.group());
@@ -325,18 +395,18 @@ final class Draft {
     private @Nullable DraftTable follow(TableId id, ArchiveAssignment.@Nullable Table assigned) {
         DraftTable table = tables.get(id);
         if (assigned != null) {
+            boolean isNew = table == null;
             long created = TimeUnit.MILLISECONDS.toMicros(assigned.createdMillis());
             table =
                     tables.computeIfAbsent(
                             id, _ -> new DraftTable(id, nowMicros).createdAt(created));
-            isChanged |=
-                    table.keepFor(
-                            TimeUnit.MILLISECONDS.toMicros(assigned.retentionMillis()),
-                            options.sizeBoundBytes(),
-                            nowMicros);
+            long periodMicros = TimeUnit.MILLISECONDS.toMicros(assigned.retentionMillis());
+            changedIf(
+                    table.keepFor(periodMicros, options.sizeBoundBytes(), nowMicros) || isNew,
+                    table);
         } else if (table != null && !table.hasEnded()) {
             table.end(endMicros());
-            isChanged = true;
+            changed(table);
         }
         return table;
     }
@@ -347,7 +417,7 @@ final class Draft {
         if (span != null && span.floor() < Rank.ofBase(lsn)) {
             table.end(span);
             chain.breakAbove(lsn);
-            isChanged = true;
+            changed(table);
             found(
                     Kind.CONTRADICTED,
                     chain,
@@ -428,7 +498,13 @@ final class Draft {
         if (damage.map(Damage::lost).equals(before.damage().map(Damage::lost))) {
             return;
         }
-        tables.values().forEach(table -> DamagedParts.note(table, id, before, damage));
+        for (DraftTable table : tables.values()) {
+            if (before.oldestMicrosOf(table.id()).isPresent()) {
+                DamagedParts.note(table, id, before, damage);
+                doubted.add(table.id());
+                changed(table);
+            }
+        }
         put(layer.with(index, damage));
         damage.ifPresent(bad ->
                 found(
@@ -468,7 +544,8 @@ final class Draft {
             return !isFull && live.noneMatch(DraftTable::isGivenUp);
         }
         if (finding.group().isEmpty()) {
-            return live.filter(table -> !table.isGivenUp())
+            return unexaminedTables()
+                    .filter(table -> !table.hasEnded() && !table.isGivenUp())
                     .flatMap(table -> table.chains().stream())
                     .noneMatch(DraftChain::isBroken);
         }

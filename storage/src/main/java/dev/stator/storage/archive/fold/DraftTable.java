@@ -401,12 +401,16 @@ final class DraftTable {
     /**
      * Readers give an ended table some minutes for its last log objects. Those begin again, once,
      * after a time in which no node could upload.
+     *
+     * @return whether that changes the table
      */
-    void postponeEnd(long nowMicros) {
-        if (hasEnded() && !isEndPostponed && !hasWholePins()) {
+    boolean postponeEnd(long nowMicros) {
+        boolean postpones = hasEnded() && !isEndPostponed && !hasWholePins();
+        if (postpones) {
             isEndPostponed = true;
             endedMicros = nowMicros;
         }
+        return postpones;
     }
 
     /** Returns whether no pin waits for its moment. */

@@ -107,7 +107,7 @@ final class Fold {
         // The last fold of a lost cluster keeps one number throughout.
         boolean hasHole =
                 (draft.isLast() || wholeAtManifest != draft.number())
-                        && draft.tables().stream()
+                        && draft.unexaminedTables()
                                 .anyMatch(table ->
                                         table.chains().stream().anyMatch(DraftChain::hasHole));
         wholeAtManifest = hasHole ? -1 : draft.number();
@@ -201,6 +201,11 @@ final class Fold {
             return;
         }
         DraftChain chain = table.chain(record.group());
+        if (record instanceof ArchiveRecord.Mark mark && draft.clocks().isRoutine(chain, mark)) {
+            draft.marked(table);
+        } else {
+            draft.changed(table);
+        }
         switch (record) {
             case ArchiveRecord.Entry entry -> {
                 if (isNew(table, chain, entry)) {

@@ -35,6 +35,7 @@ public final class LastFold {
     private final Draft draft;
     private final LogObjects logs;
     private final Fold fold;
+    private final WaitingMarks waiting;
     private final Predicate<LogObjectName> belongs;
 
     /** For each node the highest listed sequence of each run that is not folded yet. */
@@ -66,6 +67,7 @@ public final class LastFold {
         draft.raise(FeatureLevel.HIGHEST);
         logs = new LogObjects(epoch.cluster(), published.folded());
         fold = new Fold(epoch, options, draft, logs, new Trash(epoch, draft));
+        waiting = new WaitingMarks(epoch, published, draft);
     }
 
     /** Notes what a check of the part at an index has found. */
@@ -77,6 +79,10 @@ public final class LastFold {
     public boolean step() throws IOException {
         if (listedUpTo != null) {
             list(listedUpTo);
+            return true;
+        }
+        if (!waiting.areTaken()) {
+            waiting.step();
             return true;
         }
         fold.store();

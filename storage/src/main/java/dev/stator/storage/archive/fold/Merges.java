@@ -217,9 +217,11 @@ final class Merges {
         }
         draft.put(merged);
         for (DraftTable table : draft.tablesIn(merge.inputs())) {
-            table.chains()
-                    .forEach(chain ->
-                            chain.thinnedBelow(merge.exactFrom().getOrDefault(chain.group(), 0L)));
+            for (DraftChain chain : table.chains()) {
+                long exactFromLsn = merge.exactFrom().getOrDefault(chain.group(), 0L);
+                draft.changedIf(exactFromLsn > chain.exactFromLsn(), table);
+                chain.thinnedBelow(exactFromLsn);
+            }
         }
         if (merge.isFull()) {
             urgent = null;

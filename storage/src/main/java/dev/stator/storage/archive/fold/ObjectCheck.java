@@ -216,6 +216,8 @@ final class ObjectCheck {
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             draft.found(bad.kind(), bad.detail(), false);
+            draft.sections().changedAll();
+            draft.changed();
         }
     }
 }

@@ -4,6 +4,8 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.State;
+import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
@@ -12,8 +14,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +25,16 @@ import org.jspecify.annotations.Nullable;
  * An archivist's work on an epoch whose latest manifest it has read. Each step runs one task and
  * then publishes the draft if that has changed.
  *
- * <p>A manifest costs all groups, so a large one is followed by a pause. The tasks go on meanwhile,
- * and the next manifest has all their changes. Only then does the {@link Trash} delete what they
- * replaced.
+ * <p>A large manifest costs the sections that it stores, and is followed by a pause in proportion.
+ * The tasks go on meanwhile, and the next manifest has all their changes. Only then does the {@link
+ * Trash} delete what they replaced.
  */
 final class OpenEpoch {
     /** An idle epoch publishes too, so that its tables expire and others see that it lives. */
     private static final long IDLE_MICROS_MAX = TimeUnit.HOURS.toMicros(1);
+
+    /** A reader may need all sections of a manifest, so they get so many times a layer's grace. */
+    private static final int PIECE_GRACES = 6;
 
     /** The tasks take turns in this order. */
     private enum Task {
@@ -38,7 +45,7 @@ final class OpenEpoch {
         SWEEP
     }
 
-    private record Proposal(Manifest manifest, Published told) {}
+    private record Proposal(Manifest manifest, Map<TableId, Reach> reaches) {}
 
     private final ArchivistOptions options;
     private final Manifests manifests;
@@ -51,9 +58,13 @@ final class OpenEpoch {
     private final EpochWatch watch;
     private final Sweep sweep;
     private final WantedBases wanted;
+    private final WaitingMarks waiting;
     private final Attempts publishing = new Attempts();
     private final Attempts surveying = new Attempts();
     private final Map<Task, Attempts> attempts = new TreeMap<>();
+
+    /** The pieces of the manifests that are kept, the latest last. */
+    private final Deque<List<String>> pieces = new ArrayDeque<>();
 
     private Published published;
 
@@ -77,7 +88,8 @@ final class OpenEpoch {
         this.draft = draft;
         this.options = options;
         manifests = new Manifests(epoch);
-        published = new Published(latest, Map.of());
+        published = new Published(latest, Map.of(), null);
+        pieces.add(manifests.piecesOf(latest));
         logs = new LogObjects(epoch.cluster(), latest.folded());
         watch = new EpochWatch(epoch, draft);
         logs.shareWhile(() -> options.isShared() && watch.mayFold());
@@ -86,6 +98,7 @@ final class OpenEpoch {
         check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
         merges = new Merges(epoch, options, draft, trash, check);
         sweep = new Sweep(watch, draft, logs, trash, merges::writes);
+        waiting = new WaitingMarks(epoch, latest, draft);
         wanted = new WantedBases(draft, logs, options.holeWaitMicros());
         if (latest.head().number() != draft.number()
                 || latest.layers().stream().anyMatch(layer -> layer.checkedMicros() == 0)) {
@@ -112,6 +125,9 @@ final class OpenEpoch {
         if (!assignment.claim().isConfirmed() || published.isAheadOf(assignment.vouched())) {
             return false;
         }
+        if (!waiting.areTaken()) {
+            return publishing.run(this::takeWaitingMarks, nowMicros);
+        }
 
         boolean haveHoldsChanged =
                 surveying.run(() -> watch.survey(published.summary().number() == 0), nowMicros);
@@ -127,7 +143,8 @@ final class OpenEpoch {
             return isOvertaken;
         }
         if (draft.isPublished()
-                && Math.abs(nowMicros - published.head().publishedMicros()) > IDLE_MICROS_MAX) {
+                && (Math.abs(nowMicros - published.head().publishedMicros()) > IDLE_MICROS_MAX
+                        || draft.sections().areStale(nowMicros, IDLE_MICROS_MAX))) {
             draft.changed();
         }
         boolean hasWorked = runNextTask(nowMicros);
@@ -143,6 +160,11 @@ final class OpenEpoch {
             return true;
         }
         return hasWorked;
+    }
+
+    private boolean takeWaitingMarks() throws IOException {
+        waiting.step();
+        return true;
     }
 
     private boolean runNextTask(long nowMicros) {
@@ -183,26 +205,35 @@ final class OpenEpoch {
                     return true;
                 }
                 Manifest next = draft.finish(logs.folded());
-                proposed = new Proposal(next, new Published(next, draft.reaches()));
+                proposed = new Proposal(next, draft.reaches(next));
             }
-            if (!manifests.publish(proposed.manifest(), options.sectionGroups())) {
+            if (!manifests.publish(proposed.manifest())) {
                 isOvertaken = true;
                 return false;
             }
-            published = proposed.told();
+            published = new Published(proposed.manifest(), proposed.reaches(), published);
             pauseMicros = options.pauseMicrosAfter(proposed.manifest());
+            discardBefore(proposed.manifest());
             proposed = null;
-            long replaced = draft.number() - Manifests.KEPT;
-            if (replaced > 0) {
-                trash.add(manifests.nameOf(replaced));
-            }
-            if (replaced > 0 && manifests.hasWrittenSections()) {
-                trash.addAll(manifests.sectionsPrefixOf(replaced), options.graceMicros());
-            }
         }
         trash.release();
         checkServed = check.demandServed();
         return true;
+    }
+
+    /** Gives the trash the manifest that is kept no longer, with the pieces that only it had. */
+    private void discardBefore(Manifest latest) {
+        long replaced = latest.head().number() - Manifests.KEPT;
+        if (replaced > 0) {
+            trash.add(manifests.nameOf(replaced));
+        }
+        pieces.add(manifests.piecesOf(latest));
+        List<String> old = pieces.size() > Manifests.KEPT ? pieces.remove() : List.of();
+        Set<String> kept = pieces.stream().flatMap(List::stream).collect(Collectors.toSet());
+        trash.keepPieces(kept);
+        old.stream()
+                .filter(prefix -> !kept.contains(prefix))
+                .forEach(prefix -> trash.addAll(prefix, PIECE_GRACES * options.graceMicros()));
     }
 
     ArchiveStatus status(Claim claim) {

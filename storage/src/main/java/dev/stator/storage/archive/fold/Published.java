@@ -2,7 +2,6 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
-import dev.stator.core.wire.ArchiveOrders.Reached;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
@@ -13,20 +12,22 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Layer;
-import dev.stator.storage.archive.manifest.Chain;
-import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
-import dev.stator.storage.archive.manifest.TableHistory;
+import dev.stator.storage.archive.manifest.Section;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What auto-admin is told of a manifest. */
+/** What auto-admin is told of the latest manifest. */
 final class Published {
     /** The reports that {@link #isAheadOf} has passed. The map is never iterated. */
     private final Map<NodeId, Vouched> notAhead = new HashMap<>();
@@ -35,29 +36,24 @@ final class Published {
     private final Manifest manifest;
 
     private final ArchiveStatus.Manifest summary;
-    private final List<Window> windows = new ArrayList<>();
-    private final Map<TableId, Reach> reaches;
-    private final Set<Pin> wholePins = new HashSet<>();
-    private final Map<TableId, List<Gap>> clockGaps = new HashMap<>();
-    private final Map<GroupId, Long> reachedLsns = new HashMap<>();
-    private final Set<TableId> givenUp = new HashSet<>();
-    private final List<ArchivedMoments.Loss> losses = new ArrayList<>();
-    private final Map<Pin, String> lostPins = new HashMap<>();
-    private final long writesDigest;
+
+    /** By their first tables. */
+    private final NavigableMap<TableId, PublishedTables> sections = new TreeMap<>();
+
+    /** The later manifests of the tenure change it, while auto-admin reads it. */
+    private final Map<GroupId, Long> reachedLsns;
+
+    private final ArchivedMoments moments;
     private @Nullable Set<TableId> stalled;
     private List<Window> shown = List.of();
 
     /**
      * @param reaches those of the draft from which the manifest was made
+     * @param before has the sections whose tables the manifest lacks; null if it has all
      */
-    Published(Manifest manifest, Map<TableId, Reach> reaches) {
-        this.reaches = reaches;
-        this.manifest = manifest.with(List.of());
-        writesDigest =
-                reaches.entrySet().stream()
-                        .filter(each -> !each.getKey().equals(TableId.NONE))
-                        .mapToLong(each -> each.getValue().highestMicros())
-                        .sum();
+    Published(Manifest manifest, Map<TableId, Reach> reaches, @Nullable Published before) {
+        this.manifest = manifest.with(List.of(), List.of());
+        reachedLsns = before == null ? new ConcurrentHashMap<>() : before.reachedLsns;
         Manifest.Head head = manifest.head();
         summary =
                 new ArchiveStatus.Manifest(
@@ -66,53 +62,64 @@ final class Published {
                         manifest.layers().size(),
                         manifest.layers().stream().mapToLong(Layer::sizeBytes).sum(),
                         manifest.folded());
-        for (TableHistory table : manifest.tables()) {
-            table.window(retentionMicros() - table.retention().periodMicros())
-                    .ifPresent(windows::add);
-            List<Gap> gaps = table.clocks().gaps();
-            if (!gaps.isEmpty()) {
-                clockGaps.put(table.id(), gaps);
-            }
-            for (Chain chain : table.chains()) {
-                reachedLsns.put(
-                        chain.group(), chain.stopsAtHole() ? Reached.HOLE : chain.reachedLsn());
-            }
-            Losses lost = new Losses(manifest, table);
-            losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
-            lost.ofPins()
-                    .forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
-            long unreadMicros = table.pins().isEmpty() ? 0 : unreadFrom(table.id());
-            for (long micros : table.wholePins()) {
-                Pin pin = new Pin(table.id(), micros);
-                if (micros < unreadMicros) {
-                    wholePins.add(pin);
-                } else {
-                    lostPins.put(
-                            pin, "a file that was damaged at its last check is being read again");
-                }
-            }
-            if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {
-                givenUp.add(table.id());
-            }
+        Map<TableId, PublishedTables> replaced =
+                before == null ? new TreeMap<>() : new TreeMap<>(before.sections);
+        Map<GroupId, Long> lsns = new HashMap<>();
+        if (manifest.sections().isEmpty()) {
+            sections.put(
+                    TableId.NONE, new PublishedTables(manifest, manifest.tables(), reaches, lsns));
         }
+        for (Section section : manifest.sections()) {
+            sections.put(
+                    section.first(),
+                    before == null || section.number() == head.number()
+                            ? new PublishedTables(
+                                    manifest, manifest.tablesOf(section), reaches, lsns)
+                            : Objects.requireNonNull(replaced.remove(section.first())));
+        }
+        reachedLsns.putAll(lsns);
+        replaced.values().stream()
+                .flatMap(tables -> tables.groups.stream())
+                .filter(group -> !lsns.containsKey(group))
+                .forEach(reachedLsns::remove);
+        moments = joinSections();
     }
 
-    /** Returns the first moment that may need a layer which version 1 has marked as damaged. */
-    private long unreadFrom(TableId table) {
-        return manifest.layers().stream()
-                .filter(layer -> layer.checkedMicros() == 0)
-                .flatMap(layer -> layer.parts().stream())
-                .mapToLong(part -> part.oldestMicrosOf(table).orElse(Long.MAX_VALUE))
-                .min()
-                .orElse(Long.MAX_VALUE);
+    private ArchivedMoments joinSections() {
+        Set<Pin> wholePins = new HashSet<>();
+        Set<TableId> givenUp = new HashSet<>();
+        List<ArchivedMoments.Loss> losses = new ArrayList<>();
+        Map<Pin, String> lostPins = new HashMap<>();
+        Map<TableId, List<Gap>> clockGaps = new HashMap<>();
+        long writesDigest = 0;
+        for (PublishedTables tables : sections.values()) {
+            wholePins.addAll(tables.wholePins);
+            givenUp.addAll(tables.givenUp);
+            losses.addAll(tables.losses);
+            lostPins.putAll(tables.lostPins);
+            clockGaps.putAll(tables.clockGaps);
+            writesDigest += tables.writesDigest;
+        }
+        return new ArchivedMoments(
+                wholePins,
+                this::reachOf,
+                givenUp,
+                false,
+                losses,
+                lostPins,
+                manifest.head().retentionMicros(),
+                clockGaps,
+                reachedLsns,
+                writesDigest);
+    }
+
+    private @Nullable Reach reachOf(TableId table) {
+        var section = sections.floorEntry(table);
+        return section == null ? null : section.getValue().reaches.get(table);
     }
 
     private static long millis(long micros) {
         return TimeUnit.MICROSECONDS.toMillis(micros);
-    }
-
-    private long retentionMicros() {
-        return Math.min(manifest.head().publishedMicros(), manifest.head().retentionMicros());
     }
 
     Manifest.Head head() {
@@ -120,17 +127,7 @@ final class Published {
     }
 
     ArchivedMoments moments(boolean isFull) {
-        return new ArchivedMoments(
-                wholePins,
-                reaches,
-                givenUp,
-                isFull,
-                losses,
-                lostPins,
-                manifest.head().retentionMicros(),
-                clockGaps,
-                reachedLsns,
-                writesDigest);
+        return moments.withIsFull(isFull);
     }
 
     ArchiveStatus.Manifest summary() {
@@ -161,14 +158,13 @@ final class Published {
     /** The window of a table that waits for a base ends in an open gap. */
     List<Window> windows(Set<TableId> waitForBases) {
         if (!waitForBases.equals(stalled)) {
-            shown =
-                    List.copyOf(
-                            windows.stream()
-                                    .map(window ->
-                                            waitForBases.contains(window.table())
-                                                    ? withOpenGap(window)
-                                                    : window)
-                                    .toList());
+            List<Window> all = new ArrayList<>();
+            sections.values().forEach(tables -> all.addAll(tables.windows));
+            if (!waitForBases.isEmpty()) {
+                all.replaceAll(window ->
+                        waitForBases.contains(window.table()) ? withOpenGap(window) : window);
+            }
+            shown = List.copyOf(all);
         }
         stalled = waitForBases;
         return shown;

@@ -54,6 +54,7 @@ final class SizeBound {
     private void shorten() {
         double share = SHARES.get(round++);
         draft.tables().forEach(table -> table.shorten(share));
+        draft.sections().changedAll();
         draft.changed();
         isMergeDue = true;
     }
@@ -131,6 +132,7 @@ final class SizeBound {
 
     private void giveUp(DraftTable table) {
         table.giveUp(boundBytes);
+        draft.changed(table);
         draft.found(
                 Kind.TOO_LARGE,
                 "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored%s"

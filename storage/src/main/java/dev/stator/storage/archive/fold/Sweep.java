@@ -125,7 +125,10 @@ final class Sweep {
     }
 
     private boolean sweepManifests() throws IOException {
-        new Manifests(epoch).namesUpTo(draft.number() - Manifests.KEPT).forEach(trash::add);
+        new Manifests(epoch)
+                .namesUpTo(draft.number() - Manifests.KEPT).stream()
+                        .filter(name -> !trash.isKeptPiece(name))
+                        .forEach(trash::add);
         return true;
     }
 

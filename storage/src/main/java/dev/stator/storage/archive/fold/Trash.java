@@ -4,6 +4,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
@@ -13,18 +14,26 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Deletes objects that no manifest needs, a few in each step. What it is given waits until the
  * draft is published, so a deposed archivist deletes nothing that its successor needs. What does
  * not fit into its queues is left to the {@link Sweep}.
+ *
+ * <p>A log object also waits until all sections have its marks, see {@link WaitingMarks}.
  */
 final class Trash {
     private static final int QUEUED_MAX = 10_000;
     private static final int DELETES_PER_STEP_MAX = 32;
 
     private record Prefix(String prefix, long dueMicros) {}
+
+    /**
+     * @param manifest has folded it
+     */
+    private record FoldedObject(String name, long manifest) {}
 
     private final Epoch epoch;
     private final Draft draft;
@@ -37,7 +46,12 @@ final class Trash {
     private final List<String> heldNames = new ArrayList<>();
     private final List<Prefix> heldPrefixes = new ArrayList<>();
 
+    private final Deque<FoldedObject> unmarked = new ArrayDeque<>();
+
     private List<Layer> publishedLayers = List.of();
+
+    /** What the names of the pieces of the kept manifests begin with. It is only searched. */
+    private Set<String> keptPieces = Set.of();
 
     Trash(Epoch epoch, Draft draft) {
         this.epoch = epoch;
@@ -46,11 +60,23 @@ final class Trash {
 
     /** Returns whether a page of a list would fit. */
     boolean hasRoom() {
-        return names.size() + heldNames.size() + ObjectStore.LIST_MAX <= QUEUED_MAX;
+        return nameCount() + ObjectStore.LIST_MAX <= QUEUED_MAX;
+    }
+
+    private int nameCount() {
+        return names.size() + heldNames.size() + unmarked.size();
+    }
+
+    void keepPieces(Set<String> prefixes) {
+        keptPieces = prefixes;
+    }
+
+    boolean isKeptPiece(String name) {
+        return keptPieces.contains(name.substring(0, name.lastIndexOf('-') + 1));
     }
 
     void add(String name) {
-        if (names.size() + heldNames.size() < QUEUED_MAX) {
+        if (nameCount() < QUEUED_MAX) {
             heldNames.add(name);
         }
     }
@@ -78,7 +104,17 @@ final class Trash {
                 draft.number(),
                 heldNames.size());
         publishedLayers = List.copyOf(draft.layers());
-        names.addAll(heldNames);
+        long markedUpTo = draft.sections().markedUpTo();
+        while (!unmarked.isEmpty() && unmarked.element().manifest() <= markedUpTo) {
+            names.add(unmarked.remove().name());
+        }
+        for (String name : heldNames) {
+            if (markedUpTo < draft.number() && LogObjectName.parse(name).isPresent()) {
+                unmarked.add(new FoldedObject(name, draft.number()));
+            } else {
+                names.add(name);
+            }
+        }
         for (Prefix held : heldPrefixes) {
             prefixes.add(
                     held.dueMicros() == 0
@@ -119,10 +155,10 @@ final class Trash {
     }
 
     private void delete(String name) throws IOException {
-
         Invariants.check(
-                new Manifests(epoch).ownerOf(name).orElse(0L) < draft.number(),
-                "the latest manifest stays",
+                new Manifests(epoch).ownerOf(name).orElse(0L) < draft.number()
+                        && !isKeptPiece(name),
+                "the latest manifest and its sections stay",
                 name,
                 draft.number());
         Invariants.check(

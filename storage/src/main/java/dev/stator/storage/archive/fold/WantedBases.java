@@ -4,6 +4,7 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.AssignedTables;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.manifest.KeySlices;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which groups need a base. A hole is given time for another replica's upload. That time
@@ -54,18 +56,31 @@ final class WantedBases {
         }
         Set<GroupId> wanted = new TreeSet<>();
         Set<TableId> stalled = new HashSet<>();
-        for (ArchiveAssignment.Table named : assignment.tables()) {
-            DraftTable table = draft.table(named.id());
-            int before = wanted.size();
-            if (table != null) {
+        AssignedTables assigned = AssignedTables.of(assignment.tables());
+        for (TableId id : List.copyOf(draft.unexamined())) {
+            ArchiveAssignment.Table named = assigned.find(id);
+            DraftTable table = draft.find(id);
+            if (table == null || isWhole(table, named)) {
+                draft.unexamined().remove(id);
+            } else if (named != null && !table.isGivenUp()) {
+                int before = wanted.size();
                 addWanted(table, named.partitions(), wanted);
-            }
-            if (wanted.size() > before) {
-                stalled.add(named.id());
+                if (wanted.size() > before) {
+                    stalled.add(id);
+                }
             }
         }
         groups = List.copyOf(wanted);
         stalledTables = stalled;
+    }
+
+    /** Such a table needs no base until it changes. */
+    private static boolean isWhole(DraftTable table, ArchiveAssignment.@Nullable Table named) {
+        return table.chains().stream().noneMatch(DraftChain::hasHole)
+                && (named == null
+                        || (table.chains().stream().allMatch(DraftChain::hasSpan)
+                                && named.partitions().stream()
+                                        .allMatch(each -> table.find(each.group()) != null)));
     }
 
     private void addWanted(DraftTable table, List<Partition> partitions, Set<GroupId> wanted) {

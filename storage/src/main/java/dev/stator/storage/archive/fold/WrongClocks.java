@@ -171,6 +171,32 @@ final class WrongClocks {
         }
     }
 
+    /**
+     * Returns whether a mark only prolongs a span that has all changes of its group, with a clock
+     * that goes on.
+     */
+    boolean isRoutine(DraftChain chain, ArchiveRecord.Mark mark) {
+        Reading last = chain.clock().mark;
+        return chain.hasSpan()
+                && !chain.hasHole()
+                && mark.lsn() == chain.reachedLsn()
+                && mark.lsn() == last.lsn()
+                && mark.demand() != ArchiveRecord.Mark.LAST
+                && mark.dating().doubt().isEmpty()
+                && mark.settledMicros() <= draft.nowMicros() + AHEAD_MICROS_MAX
+                && chain.settledMicros(mark.lsn()) >= chain.clock().highest.micros()
+                && last.micros() != 0
+                && last.micros() <= clockOf(mark)
+                && !chain.clock().refusesAny(new Gap(last.micros() + 1, Gap.OPEN));
+    }
+
+    /** This clock stands in for that of a leader that does not tell its own. */
+    private long clockOf(ArchiveRecord.Mark mark) {
+        return mark.dating().isPresent() || draft.isLast() || !isFresh(mark.settledMicros())
+                ? mark.dating().micros()
+                : draft.nowMicros();
+    }
+
     /** Takes a mark, unless this clock or a later mark shows that it is ahead. */
     void take(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
         GroupClock clock = chain.clock();
@@ -180,11 +206,7 @@ final class WrongClocks {
             return;
         }
         takeDating(table, chain, mark);
-        // This clock stands in for that of a leader that does not tell its own.
-        long micros =
-                mark.dating().isPresent() || draft.isLast() || !isFresh(mark.settledMicros())
-                        ? mark.dating().micros()
-                        : draft.nowMicros();
+        long micros = clockOf(mark);
         if (isLatest && micros != 0) {
             clock.mark = new Reading(mark.lsn(), micros);
             clock.settledMicros = mark.settledMicros();
@@ -199,7 +221,7 @@ final class WrongClocks {
         DraftTable table = draft.table(mark.table());
         if (table != null && !mark.dating().doubt().isEmpty()) {
             refuse(table, table.chain(mark.group()), mark.lsn(), mark.dating().doubt());
-            draft.changed();
+            draft.changed(table);
         }
     }
 
@@ -275,10 +297,10 @@ final class WrongClocks {
                                 all -> Math.abs(micros - all.beganMicros()) > MARK_AGE_MICROS_MAX);
     }
 
-    /** Judges what has come since the marks. It runs before each manifest. */
-    void finish() {
+    /** Judges what has come since the marks. It runs before a manifest stores the tables. */
+    void finish(List<DraftTable> tables) {
         long endMicros = draft.isLast() ? endMicros() : Long.MAX_VALUE;
-        for (DraftTable table : draft.tables()) {
+        for (DraftTable table : tables) {
             for (DraftChain chain : table.chains()) {
                 GroupClock clock = chain.clock();
                 if (clock.mark.micros() == 0
@@ -347,6 +369,7 @@ final class WrongClocks {
                 && stamped > limitMicros
                 && draft.level() >= FeatureLevel.DATINGS) {
             table.correct(chain, mark, limitMicros);
+            draft.changed(table);
         }
         if (chain.settledMicros(mark.lsn()) <= mark.micros()) {
             long whole = Math.max(mark.micros(), clock.highest.micros());
@@ -427,10 +450,12 @@ final class WrongClocks {
             }
         }
         table.turnBack(chain, Math.min(micros, wrongSince(chain, micros)), draft.nowMicros());
+        draft.changed(table);
     }
 
     private void refuse(DraftTable table, DraftChain chain, long lsn, Gap gap) {
         if (GroupClock.lengthOf(gap) > 0) {
+            draft.changed(table);
             tell(table, chain, lsn, gap);
             table.sparePinsIn(gap);
             chain.clock().refuse(new Refusal(lsn, gap));

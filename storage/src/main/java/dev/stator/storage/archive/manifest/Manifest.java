@@ -5,13 +5,16 @@ import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Layer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * One state of an epoch. It is complete: a reader needs no other manifest.
+ * One state of an epoch. As it is read, it is complete. A draft gives it without the tables of the
+ * sections that earlier manifests have stored.
  *
  * @param folded the log objects whose records the layers and chains have
  * @param tables in the order of their ids
  * @param findings the most recent, the oldest first
+ * @param sections in the order of their tables; none unless it is large
  */
 public record Manifest(
         Head head,
@@ -19,7 +22,8 @@ public record Manifest(
         List<Layer> layers,
         List<TableHistory> tables,
         List<Finding> findings,
-        Sharing sharing) {
+        Sharing sharing,
+        List<Section> sections) {
 
     /** The highest version of the format. */
     public static final int VERSION = 2;
@@ -39,6 +43,17 @@ public record Manifest(
         layers = List.copyOf(layers);
         tables = List.copyOf(tables);
         findings = List.copyOf(findings);
+        sections = List.copyOf(sections);
+    }
+
+    public Manifest(
+            Head head,
+            List<Folded> folded,
+            List<Layer> layers,
+            List<TableHistory> tables,
+            List<Finding> findings,
+            Sharing sharing) {
+        this(head, folded, layers, tables, findings, sharing, List.of());
     }
 
     /**
@@ -54,7 +69,12 @@ public record Manifest(
             long token,
             long publishedMicros,
             long fullMergeMicros,
-            long retentionMicros) {}
+            long retentionMicros) {
+        /** Tells apart the archivists that have tried to publish one number. */
+        public long serial() {
+            return token + publishedMicros;
+        }
+    }
 
     public Optional<TableHistory> table(TableId id) {
         return tables.stream().filter(table -> table.id().equals(id)).findFirst();
@@ -64,8 +84,36 @@ public record Manifest(
         return tables.stream().mapToLong(table -> table.chains().size()).sum();
     }
 
-    public Manifest with(List<TableHistory> others) {
-        return new Manifest(head, folded, layers, others, findings, sharing);
+    public Manifest with(List<TableHistory> otherTables, List<Section> otherSections) {
+        return new Manifest(head, folded, layers, otherTables, findings, sharing, otherSections);
+    }
+
+    public List<TableHistory> tablesOf(Section section) {
+        int next = countBelow(sections, Section::first, section.first()) + 1;
+        return tables.subList(
+                countBelow(tables, TableHistory::id, section.first()),
+                next == sections.size()
+                        ? tables.size()
+                        : countBelow(tables, TableHistory::id, sections.get(next).first()));
+    }
+
+    /** Returns the section in which a table of a large manifest would be. */
+    public Section sectionOf(TableId table) {
+        int next = countBelow(sections, Section::first, new TableId(table.value() + 1));
+        return sections.get(Math.max(0, next - 1));
+    }
+
+    private static <T> int countBelow(List<T> sorted, Function<T, TableId> idOf, TableId id) {
+        int low = 0;
+        for (int high = sorted.size(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (idOf.apply(sorted.get(middle)).compareTo(id) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** Returns when the epoch took in the first of its tables. */

@@ -91,19 +91,22 @@ final class ManifestCodec {
         return new ManifestCodec(version).manifest(new BinaryReader(bytes));
     }
 
-    static byte[] encodeTables(List<TableHistory> tables) {
+    static byte[] encodeSection(List<Folded> folded, List<TableHistory> tables) {
         ManifestCodec codec = new ManifestCodec(2);
         BinaryWriter out = new BinaryWriter();
+        list(out, folded, node -> write(out, node));
         list(out, tables, table -> codec.write(out, table));
         return out.toByteArray();
     }
 
-    static List<TableHistory> decodeTables(byte[] bytes) {
+    /** Returns the section of an index with its log objects, and adds its tables to a list. */
+    static Section decodeSection(Section indexed, byte[] bytes, List<TableHistory> tables) {
         ManifestCodec codec = new ManifestCodec(2);
         BinaryReader in = new BinaryReader(bytes);
-        List<TableHistory> tables = list(in, () -> codec.table(in));
+        List<Folded> folded = list(in, () -> folded(in));
+        tables.addAll(list(in, () -> codec.table(in)));
         in.expectEnd();
-        return tables;
+        return new Section(indexed.first(), indexed.number(), indexed.serial(), folded);
     }
 
     private Manifest manifest(BinaryReader in) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The manifests of an epoch in the object store. The content is sealed with the format's version as
@@ -52,7 +53,7 @@ public final class Manifests {
     private static final Pattern PIECE = Pattern.compile("([0-7][0-9a-f]{15})-.*");
 
     private final Epoch epoch;
-    private boolean hasWrittenSections;
+    private boolean hasWrittenPieces;
 
     /** The pieces of a publication that has failed midway. The set is never iterated. */
     private final Set<String> storedPieces = new HashSet<>();
@@ -71,13 +72,16 @@ public final class Manifests {
         return prefix() + Epoch.digits(number);
     }
 
-    /** Returns what the names of the objects of a manifest's sections begin with. */
-    public String sectionsPrefixOf(long number) {
-        return nameOf(number) + "-";
-    }
-
-    public boolean hasWrittenSections() {
-        return hasWrittenSections;
+    /** Returns what the names of the pieces begin with that a manifest may have. */
+    public List<String> piecesOf(Manifest manifest) {
+        if (manifest.sections().isEmpty() && !hasWrittenPieces) {
+            return List.of();
+        }
+        Sections sections = sectionsOf(manifest);
+        return Stream.concat(
+                        Stream.of(sections.prefixOfRest()),
+                        manifest.sections().stream().map(sections::prefixOf))
+                .toList();
     }
 
     /** Returns the numbers of the manifests above one, in order. */
@@ -90,7 +94,9 @@ public final class Manifests {
                 .toList();
     }
 
-    /** Returns the names of the manifests up to a number, and of the objects of their sections. */
+    /**
+     * Returns the names of the manifests up to a number, and of the pieces that they have stored.
+     */
     public List<String> namesUpTo(long number) throws IOException {
         return namesAfter(nameOf(0)).stream()
                 .filter(name -> ownerOf(name).filter(owner -> owner <= number).isPresent())
@@ -119,7 +125,7 @@ public final class Manifests {
         return numberIn(NUMBER, name);
     }
 
-    /** Returns that number also for an object of a section. */
+    /** Returns that number also for a piece that the manifest has stored. */
     public Optional<Long> ownerOf(String name) {
         return numberOf(name).or(() -> numberIn(PIECE, name));
     }
@@ -207,7 +213,12 @@ public final class Manifests {
     }
 
     private Sections sectionsOf(long number, Content index) {
-        return Sections.decode(epoch, sectionsPrefixOf(number), index.bytes().unsafeArray());
+        return Sections.decode(epoch, prefix(), number, index.bytes().unsafeArray());
+    }
+
+    private Sections sectionsOf(Manifest manifest) {
+        Manifest.Head head = manifest.head();
+        return new Sections(epoch, prefix(), head.number(), head.serial(), manifest.sections());
     }
 
     private StoredTwice<Content> contentOf(long number) {
@@ -234,25 +245,20 @@ public final class Manifests {
      * Publishes a manifest, and returns whether it is the latest. A call that has failed can be
      * repeated. The name alone does not decide, since a successor deletes old manifests.
      */
-    public boolean publish(Manifest manifest, int sectionGroups) throws IOException {
+    public boolean publish(Manifest manifest) throws IOException {
         long number = manifest.head().number();
         int version = manifest.head().version();
-        if (version < 2 || manifest.groupCount() <= sectionGroups) {
+        if (manifest.sections().isEmpty()) {
             byte[] content = ManifestCodec.encode(manifest);
             if (version < 2 || content.length <= CONTENT_BYTES_MAX) {
                 return create(number, version, content);
             }
         }
-        hasWrittenSections = true;
-        Optional<byte[]> index =
-                Sections.store(
-                        epoch, sectionsPrefixOf(number), manifest, sectionGroups, storedPieces);
+        hasWrittenPieces = true;
+        Sections sections = sectionsOf(manifest);
+        boolean isStored = sections.store(manifest, storedPieces);
         storedPieces.clear();
-        return index.isPresent() && create(number, IN_SECTIONS, index.get());
-    }
-
-    public boolean publish(Manifest manifest) throws IOException {
-        return publish(manifest, SECTION_GROUPS);
+        return isStored && create(number, IN_SECTIONS, sections.index());
     }
 
     private boolean create(long number, int version, byte[] content) throws IOException {

@@ -2,7 +2,6 @@ package dev.stator.storage.archive.manifest;
 
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
 import java.io.IOException;
@@ -12,111 +11,104 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The objects that hold a large manifest. The first section is the manifest without its tables, and
- * each other has consecutive tables. A section is cut into pieces, and each piece is stored twice.
- * They count only once the manifest's own object has their index, and no other manifest uses them.
+ * The objects that hold a large manifest: its {@link Section}s, and the rest. Each of these is cut
+ * into pieces, of which only the last is short, and each piece is stored twice. They count only
+ * once the manifest's own object has their index.
  *
  * <pre>
- * index  serial(8) count (first-table pieces)*
+ * index  serial(8) count (first-table number serial(8))*
  * </pre>
  *
- * @param prefix begins the names of the pieces
- * @param serial tells apart the archivists that have tried to publish one number
+ * @param folder begins the names of the epoch's manifests
+ * @param all the sections, as the index has them
  */
-record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
+record Sections(Epoch epoch, String folder, long number, long serial, List<Section> all) {
     private static final int PIECE_BYTES = 8 << 20;
 
-    record Section(TableId first, int pieces) {}
+    /** Returns what the names of a section's pieces begin with. */
+    String prefixOf(Section section) {
+        return folder
+                + "%016x-%016x-%016x-"
+                        .formatted(section.number(), section.serial(), section.first().value());
+    }
+
+    String prefixOfRest() {
+        return folder + "%016x-%016x-rest-".formatted(number, serial);
+    }
+
+    private static String nameOf(String prefix, int piece) {
+        return prefix + "%08x".formatted(piece);
+    }
 
     /**
-     * Stores the pieces, and returns their index; empty if a name has other bytes.
+     * Stores the rest and the new sections, and returns false if a name has other bytes.
      *
      * @param stored the pieces that earlier attempts have stored; it gets those of this one
      */
-    static Optional<byte[]> store(
-            Epoch epoch, String prefix, Manifest manifest, int sectionGroups, Set<String> stored)
-            throws IOException {
-        Sections sections =
-                new Sections(
-                        epoch,
-                        prefix,
-                        manifest.head().token() + manifest.head().publishedMicros(),
-                        new ArrayList<>());
-        boolean isStored =
-                sections.add(TableId.NONE, ManifestCodec.encode(manifest.with(List.of())), stored);
-        List<TableHistory> tables = manifest.tables();
-        int end = 0;
-        while (isStored && end < tables.size()) {
-            int first = end;
-            for (int groups = 0; end < tables.size() && groups < sectionGroups; end++) {
-                groups += Math.max(1, tables.get(end).chains().size());
+    boolean store(Manifest manifest, Set<String> stored) throws IOException {
+        for (Section section : all) {
+            if (section.number() == number
+                    && !store(
+                            prefixOf(section),
+                            ManifestCodec.encodeSection(
+                                    section.folded(), manifest.tablesOf(section)),
+                            stored)) {
+                return false;
             }
-            isStored =
-                    sections.add(
-                            tables.get(first).id(),
-                            ManifestCodec.encodeTables(tables.subList(first, end)),
-                            stored);
         }
-        return isStored ? Optional.of(sections.index()) : Optional.empty();
+        Manifest rest = all.isEmpty() ? manifest : manifest.with(List.of(), List.of());
+        return store(prefixOfRest(), ManifestCodec.encode(rest), stored);
     }
 
-    private boolean add(TableId first, byte[] content, Set<String> stored) throws IOException {
-        int pieces = Math.ceilDiv(content.length, PIECE_BYTES);
-        for (int piece = 0; piece < pieces; piece++) {
-            String name = nameOf(all.size(), piece);
+    private boolean store(String prefix, byte[] content, Set<String> stored) throws IOException {
+        for (int piece = 0; piece <= content.length / PIECE_BYTES; piece++) {
+            String name = nameOf(prefix, piece);
             if (stored.contains(name)) {
                 continue;
             }
             int offset = piece * PIECE_BYTES;
-            byte[] sealed =
-                    epoch.seal()
-                            .seal(
-                                    name,
-                                    0,
-                                    content,
-                                    offset,
-                                    Math.min(PIECE_BYTES, content.length - offset));
+            int length = Math.min(PIECE_BYTES, content.length - offset);
+            byte[] sealed = epoch.seal().seal(name, 0, content, offset, length);
             if (!epoch.store().create(name, sealed)
                     || !epoch.store().create(name + Epoch.COPY, sealed)) {
                 return false;
             }
             stored.add(name);
         }
-        return all.add(new Section(first, pieces));
+        return true;
     }
 
-    private String nameOf(int section, int piece) {
-        return prefix + "%016x-%08x-%08x".formatted(serial, section, piece);
-    }
-
-    private byte[] index() {
+    byte[] index() {
         BinaryWriter out = new BinaryWriter();
         out.writeFixed64(serial);
         out.writeVarint(all.size());
         for (Section section : all) {
             out.writeVarint(section.first().value());
-            out.writeVarint(section.pieces());
+            out.writeVarint(section.number());
+            out.writeFixed64(section.serial());
         }
         return out.toByteArray();
     }
 
-    static Sections decode(Epoch epoch, String prefix, byte[] index) {
+    static Sections decode(Epoch epoch, String folder, long number, byte[] index) {
         BinaryReader in = new BinaryReader(index);
         long serial = in.readFixed64();
         List<Section> all = new ArrayList<>();
         for (int left = in.readCount(2); left > 0; left--) {
-            all.add(new Section(new TableId(in.readVarint()), in.readVarint32()));
+            all.add(
+                    new Section(
+                            new TableId(in.readVarint()),
+                            in.readVarint(),
+                            in.readFixed64(),
+                            List.of()));
         }
         in.expectEnd();
-        if (all.isEmpty()) {
-            throw new MalformedEncodingException("no section");
-        }
-        return new Sections(epoch, prefix, serial, all);
+        return new Sections(epoch, folder, number, serial, all);
     }
 
     /** Reads the section in which a table would be, or all sections. */
     Excerpt read(Optional<TableId> table) throws IOException {
-        int first = 1;
+        int first = 0;
         int end = all.size();
         if (table.isPresent()) {
             while (first + 1 < end && all.get(first + 1).first().compareTo(table.get()) <= 0) {
@@ -124,37 +116,47 @@ record Sections(Epoch epoch, String prefix, long serial, List<Section> all) {
             }
             end = Math.min(end, first + 1);
         }
-        Manifest rest = ManifestCodec.decode(2, contentOf(0));
-        List<TableHistory> tables = new ArrayList<>();
-        for (int section = first; section < end; section++) {
-            tables.addAll(ManifestCodec.decodeTables(contentOf(section)));
+        Manifest rest = ManifestCodec.decode(2, contentOf(prefixOfRest(), false));
+        // All are fetched before any is decoded, since the archivist goes on replacing them.
+        List<byte[]> contents = new ArrayList<>();
+        for (Section section : all.subList(first, end)) {
+            contents.add(contentOf(prefixOf(section), false));
+        }
+        List<TableHistory> tables = new ArrayList<>(rest.tables());
+        List<Section> sections = new ArrayList<>();
+        for (int i = first; i < end; i++) {
+            sections.add(ManifestCodec.decodeSection(all.get(i), contents.get(i - first), tables));
         }
         return new Excerpt(
-                rest.with(tables),
-                first == 1 ? TableId.NONE : all.get(first).first(),
+                rest.with(tables, sections),
+                first == 0 ? TableId.NONE : all.get(first).first(),
                 end < all.size() ? Optional.of(all.get(end).first()) : Optional.empty());
-    }
-
-    private byte[] contentOf(int section) throws IOException {
-        BinaryWriter content = new BinaryWriter();
-        for (int piece = 0; piece < all.get(section).pieces(); piece++) {
-            content.writeRaw(piece(nameOf(section, piece)).either());
-        }
-        return content.toByteArray();
     }
 
     /** Reads both objects of each piece. */
     void check() throws IOException {
-        for (int section = 0; section < all.size(); section++) {
-            for (int piece = 0; piece < all.get(section).pieces(); piece++) {
-                String name = nameOf(section, piece);
-                var _ = piece(name).read("");
-                piece(name).checkCopyOf(name);
-            }
+        var _ = contentOf(prefixOfRest(), true);
+        for (Section section : all) {
+            var _ = contentOf(prefixOf(section), true);
         }
     }
 
-    private StoredTwice<byte[]> piece(String name) {
-        return ending -> epoch.seal().open(name, 0, epoch.store().read(name + ending), PIECE_BYTES);
+    private byte[] contentOf(String prefix, boolean needsBoth) throws IOException {
+        BinaryWriter content = new BinaryWriter();
+        for (int index = 0; ; index++) {
+            String name = nameOf(prefix, index);
+            StoredTwice<byte[]> piece =
+                    ending ->
+                            epoch.seal()
+                                    .open(name, 0, epoch.store().read(name + ending), PIECE_BYTES);
+            byte[] bytes = needsBoth ? piece.read("") : piece.either();
+            if (needsBoth) {
+                piece.checkCopyOf(name);
+            }
+            content.writeRaw(bytes);
+            if (bytes.length < PIECE_BYTES) {
+                return content.toByteArray();
+            }
+        }
     }
 }

@@ -420,13 +420,12 @@ public final class OldArchive implements AutoCloseable {
     /** A reader of the view before goes on with the new manifest. */
     private void deleteAllBut(Manifest manifest) throws IOException {
         Set<String> needed = new HashSet<>();
-        needed.add(new Manifests(epoch).nameOf(manifest.head().number()));
+        String own = new Manifests(epoch).nameOf(manifest.head().number());
         for (Layer layer : manifest.layers()) {
             layer.parts().forEach(part -> needed.add(epoch.nameOf(layer.id(), part.number())));
         }
-        String sections = new Manifests(epoch).sectionsPrefixOf(manifest.head().number());
         for (String name : overlay.createdNames()) {
-            if (!needed.contains(name) && !name.startsWith(sections)) {
+            if (!needed.contains(name) && !name.startsWith(own)) {
                 overlay.delete(name);
             }
         }

@@ -3,9 +3,11 @@ package dev.stator.storage.archive.spool;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Entry;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.log.ArchiveRecordCodec;
@@ -73,10 +75,12 @@ public final class Uploader {
     /** A shard of the node. Each call becomes an event on its thread. */
     public interface Shard {
         /** Has the shard's leaders give their marks, and then runs the completion. */
-        void mark(long wantedMicros, long demand, Runnable then);
+        void mark(Marks.Order order, Runnable then);
 
         void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener);
     }
+
+    private record Demand(long number, List<TableId> tables) {}
 
     /** A round that waits for marks. */
     private record Marking(long demand, long deadlineNanos, AtomicInteger shardsLeft) {}
@@ -95,7 +99,7 @@ public final class Uploader {
     private final BaseOrders bases = new BaseOrders();
     private final HeldCopies copies;
 
-    private volatile long demand;
+    private volatile Demand demand = new Demand(0, List.of());
     private volatile long demandServed;
     private volatile String lastError = "";
 
@@ -132,8 +136,8 @@ public final class Uploader {
                 shards.get(i).orderBases(own, this::onBaseRead);
             }
         }
-        if (orders.demand() != 0 && orders.demand() != demand) {
-            demand = orders.demand();
+        if (orders.demand() != 0 && orders.demand() != demand.number()) {
+            demand = new Demand(orders.demand(), orders.demanded());
             host.wantsUpload();
         }
     }
@@ -204,11 +208,16 @@ public final class Uploader {
             marking = null;
             spool.write();
         }
-        long wanted = demand;
-        if (marking != null || (wanted == demandMarked && nowNanos - markAtNanos < 0)) {
+        Demand present = demand;
+        long wanted = present.number();
+        boolean isPeriodOver = nowNanos - markAtNanos >= 0;
+        if (marking != null || (wanted == demandMarked && !isPeriodOver)) {
             return;
         }
-        markAtNanos = nowNanos + setup.periodNanos();
+        List<TableId> tables = isPeriodOver ? List.of() : present.tables();
+        if (tables.isEmpty()) {
+            markAtNanos = nowNanos + setup.periodNanos();
+        }
         if (!spool.isInUse()) {
             demandMarked = wanted;
             hasUnsealedMarks = true;
@@ -224,7 +233,7 @@ public final class Uploader {
                         host.wantsUpload();
                     }
                 };
-        shards.forEach(shard -> shard.mark(wantedMicros, wanted, marked));
+        shards.forEach(shard -> shard.mark(new Marks.Order(wantedMicros, wanted, tables), marked));
     }
 
     private void sealRound() {

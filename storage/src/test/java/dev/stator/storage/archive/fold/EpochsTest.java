@@ -96,6 +96,7 @@ class EpochsTest {
                         0,
                         FeatureLevel.HIGHEST,
                         List.of(),
+                        List.of(),
                         List.of());
         for (int i = 0; i < 20; i++) {
             deposed.step(stale, archive.nowMicros, archive.nowNanos());

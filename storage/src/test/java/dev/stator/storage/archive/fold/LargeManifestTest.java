@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.node.port.ArchiveCopy.Outcome;
 import dev.stator.core.node.port.ArchiveCopy.Read;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.FeatureLevel;
@@ -16,6 +18,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.manifest.Finding;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.old.OldArchive;
@@ -27,6 +30,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,27 +88,184 @@ class LargeManifestTest {
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("new");
     }
 
+    private List<TableId> tablesStoredBy(long manifest) throws IOException {
+        Manifest read = manifests.read(manifest);
+        return read.sections().stream()
+                .filter(section -> section.number() == manifest)
+                .flatMap(section -> read.tablesOf(section).stream())
+                .map(TableHistory::id)
+                .toList();
+    }
+
+    private void markAll() {
+        archive.upload(0, List.of(logs.stream().map(OneGroup::laterMark).toList()));
+    }
+
     @Test
-    void sectionsGoWithTheirManifestOrByTheSweep() throws IOException {
+    void aManifestStoresWhatHasChangedAndItsOldestSection() throws IOException {
+        markAll();
+        archive.upload(0, log.put(1, "new"), log.laterMark());
+        assertThat(archive.work().manifest().number()).isEqualTo(number + 1);
+
+        assertThat(tablesStoredBy(number + 1)).hasSize(4).contains(log.table);
+        assertThat(manifests.read(number + 1).tables()).hasSize(logs.size());
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("new");
+    }
+
+    @Test
+    void theMarksOfIdleTablesAreToldOnlyOnceTheyAreStored() throws IOException {
+        long before = archive.nowMicros;
+        markAll();
+        for (int turn = 1; turn <= logs.size() / 2; turn++) {
+            ArchiveStatus status = turn == 1 ? archive.work() : archive.endPause();
+            assertThat(tablesStoredBy(number + turn)).hasSize(2);
+            assertThat(status.windows())
+                    .filteredOn(window -> window.latestMicros() > before)
+                    .hasSize(2 * turn);
+            for (TableHistory table : manifests.read(number + turn).tables()) {
+                assertThat(status.windowOf(table.id()).orElseThrow().latestMicros())
+                        .isEqualTo(table.window(0).orElseThrow().latestMicros());
+            }
+        }
+        assertThat(archive.drain().manifest().number()).isEqualTo(number + logs.size() / 2);
+        assertThat(store.names("cluster/logs/")).isEmpty();
+    }
+
+    @Test
+    void theMarksOfADemandedTableDoNotWaitForTheirTurn() {
+        archive.demanded = List.of(log.table);
+        markAll();
+        archive.work();
+        archive.endPause();
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+    }
+
+    @Test
+    void theLastFoldHasTheMarksThatWaitedForTheirTurn() throws IOException {
+        markAll();
+        archive.work();
+        archive.endPause();
+        archive.endPause();
+        assertThat(log.window().latestMicros()).isLessThan(archive.nowMicros);
+        checkLastFold("old");
+    }
+
+    @Test
+    void aSuccessorHasTheMarksThatWaitedForTheirTurn() {
+        markAll();
+        archive.work();
+        assertThat(log.window().latestMicros()).isLessThan(archive.nowMicros);
+        archive.succeed();
+        archive.work();
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+    }
+
+    @Test
+    void noMarkWaitsForMoreThanAMinuteAndAPause() {
+        markAll();
+        long marked = archive.nowMicros;
+        archive.work();
+        archive.nowMicros += 61 * TestArchive.SECOND;
+        archive.work();
+        assertThat(log.window().latestMicros()).isEqualTo(marked);
+    }
+
+    @Test
+    void theMarkThatCoversAWriteDoesNotWaitForItsTurn() {
+        long before = archive.nowMicros;
+        ArchiveRecord.Entry entry = log.put(1, "new");
+        Dating dating = new Dating(archive.nowMicros, Dating.Doubt.NONE);
+        archive.upload(
+                0,
+                entry,
+                new ArchiveRecord.Mark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, before, 0, dating));
+        archive.drain();
+        archive.upload(0, log.laterMark());
+        archive.work();
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+    }
+
+    @Test
+    void aDoubtDoesNotWaitForItsTurn() {
+        long doubted = archive.nowMicros;
+        archive.nowMicros += TestArchive.SECOND;
+        Dating dating =
+                new Dating(archive.nowMicros, new Dating.Doubt(doubted, doubted + 1, false));
+        archive.upload(
+                0,
+                new ArchiveRecord.Mark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+        archive.work();
+        assertThat(archive.endPause().moments().clockGaps()).containsKey(log.table);
+    }
+
+    @Test
+    void aPinOfAnIdleTableDoesNotWaitForItsTurn() {
+        Pin pin = new Pin(log.table, archive.nowMicros);
+        archive.pins.add(pin);
+        archive.work();
+        assertThat(archive.endPause().moments().wholePins()).containsExactly(pin);
+    }
+
+    @Test
+    void sectionsShrinkWithTheirTablesUntilTheManifestIsSmall() throws IOException {
+        archive.tables.keySet().retainAll(List.of(log.table));
+        archive.drain();
+        for (int hour = 0; hour < 26; hour += 2) {
+            archive.drainAfter(TestArchive.DAY / 12);
+        }
+        log.fill(0, 1, 1);
+        log.fill(0, 1, 1);
+        assertThat(log.fill(0, 1, 1).moments().reachedLsns()).containsOnlyKeys(log.group);
+        assertThat(store.names(manifests.prefix())).hasSize(2 * Manifests.KEPT);
+    }
+
+    @Test
+    void aDamagedSectionIsStoredAgainAtOnce() throws IOException {
+        store.objects.delete(
+                store.names(manifests.piecesOf(manifests.read(number)).getLast()).getFirst());
+        archive.checkDemand++;
+        archive.work();
+        long next = archive.endPause().manifest().number();
+        assertThat(archive.archivist.status().findings()).hasSize(1);
+        manifests.check(next);
+    }
+
+    @Test
+    void piecesGoWhenNoKeptManifestHasThemOrByTheSweep() throws IOException {
         for (int i = 0; i < 4; i++) {
             log.fill(0, 1, 1);
+            checkOnlyKeptObjectsAreLeft();
         }
-        assertThat(store.names(manifests.sectionsPrefixOf(number))).isEmpty();
-        store.objects.create(manifests.sectionsPrefixOf(1) + "0", new byte[1]);
+        store.objects.create(manifests.nameOf(1) + "-0", new byte[1]);
         archive.succeed();
         archive.drain();
-        assertThat(
-                        store.names(manifests.prefix()).stream()
-                                .map(name -> manifests.ownerOf(name).orElseThrow())
-                                .distinct())
-                .hasSize(2)
-                .containsExactlyElementsOf(manifests.numbersAbove(0));
+        checkOnlyKeptObjectsAreLeft();
+        archive.drainAfter(2 * TestArchive.DAY);
+        checkOnlyKeptObjectsAreLeft();
+    }
+
+    private void checkOnlyKeptObjectsAreLeft() throws IOException {
+        Set<String> needed = new TreeSet<>();
+        assertThat(manifests.numbersAbove(0)).hasSize(Manifests.KEPT);
+        for (long kept : manifests.numbersAbove(0)) {
+            manifests.check(kept);
+            needed.addAll(List.of(manifests.nameOf(kept), manifests.nameOf(kept) + ".copy"));
+            manifests
+                    .piecesOf(manifests.read(kept))
+                    .forEach(each -> needed.addAll(store.names(each)));
+        }
+        assertThat(store.names(manifests.prefix())).containsExactlyElementsOf(needed);
     }
 
     @Test
     void eitherCopyOfEachPieceWillDo() throws IOException {
         Manifest whole = manifests.read(number);
-        List<String> names = store.names(manifests.sectionsPrefixOf(number));
+        List<String> names =
+                manifests.piecesOf(whole).stream()
+                        .flatMap(each -> store.names(each).stream())
+                        .toList();
         store.objects.delete(names.getLast());
         assertThatThrownBy(() -> manifests.check(number))
                 .isInstanceOf(DamagedObjectException.class);
@@ -153,7 +315,7 @@ class LargeManifestTest {
                                                 List.of()))
                                 .toList(),
                         List.of(log.put(1, "new"), log.mark())));
-        checkLastFold();
+        checkLastFold("new");
     }
 
     @Test
@@ -168,7 +330,7 @@ class LargeManifestTest {
 
         store.replace(name, sound);
         archive.upload(0, log.put(1, "new"), log.mark());
-        checkLastFold();
+        checkLastFold("new");
     }
 
     @Test
@@ -183,7 +345,7 @@ class LargeManifestTest {
         assertThat(manifests.read(number + 1).tables()).hasSize(logs.size());
     }
 
-    private void checkLastFold() throws IOException {
+    private void checkLastFold(String text) throws IOException {
         try (OldArchive old =
                 new OldArchive(
                         new Place("here", store.objects, archive.seal),
@@ -196,7 +358,7 @@ class LargeManifestTest {
             assertThat(
                             TestArchive.all(reader.at(log.table, KeyRange.ALL, archive.nowMicros))
                                     .values())
-                    .containsExactly(OneGroup.item("new"));
+                    .containsExactly(OneGroup.item(text));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
@@ -60,6 +61,13 @@ final class OneGroup {
 
     ArchiveRecord.Mark mark(long demand) {
         return new ArchiveRecord.Mark(group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
+    }
+
+    /** Returns a mark with its leader's clock, a second later. */
+    ArchiveRecord.Mark laterMark() {
+        long micros = archive.nowMicros += TestArchive.SECOND;
+        return new ArchiveRecord.Mark(
+                group, table, lsn, KeyRange.ALL, micros, 0, new Dating(micros, Dating.Doubt.NONE));
     }
 
     /** Returns a base that has the versions of these entries. */

@@ -40,6 +40,9 @@ final class TestArchive {
     static final int NODES = 3;
     private static final int STEPS_MAX = 100_000;
 
+    /** Enough for a turn of each section. A hole may cause a manifest after every pause. */
+    private static final int PAUSES_MAX = 64;
+
     final FaultyStore store;
     final BlockSeal seal;
     ArchivistOptions options;
@@ -54,6 +57,7 @@ final class TestArchive {
     long createdMillis;
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
+    List<TableId> demanded = List.of();
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
     final List<Pin> pins = new ArrayList<>();
@@ -132,7 +136,8 @@ final class TestArchive {
                 checkDemand,
                 level,
                 acceptedLosses,
-                needs);
+                needs,
+                demanded);
     }
 
     /** Moves the wall clock alone. */
@@ -152,11 +157,19 @@ final class TestArchive {
     /** Steps until nothing is left to do at this time, and lets pauses pass. */
     ArchiveStatus drain() {
         ArchiveStatus status = work();
-        for (int i = 0; i < 2 && options.sectionGroups() < Manifests.SECTION_GROUPS; i++) {
-            jumpedMicros -= 30 * SECOND;
-            status = work();
+        int pauses = options.sectionGroups() < Manifests.SECTION_GROUPS ? PAUSES_MAX : 0;
+        for (int quiet = 0; quiet < 2 && pauses > 0; pauses--) {
+            long before = status.manifest().number();
+            status = endPause();
+            quiet += status.manifest().number() == before ? 1 : 0;
         }
         return status;
+    }
+
+    /** Lets one pause pass, and works up to the next. */
+    ArchiveStatus endPause() {
+        jumpedMicros -= 30 * SECOND;
+        return work();
     }
 
     /** Steps until nothing is left to do before the end of a pause. */

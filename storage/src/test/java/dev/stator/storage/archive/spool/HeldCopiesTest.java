@@ -36,7 +36,14 @@ class HeldCopiesTest extends SpoolFixture {
 
     private void foldedUpTo(long lsn) {
         Folded folded = new Folded(List.of(new Reached(GROUP, lsn)));
-        uploader.obey(new ArchiveOrders(1, true, List.of(), List.of(), 0, Optional.of(folded)));
+        uploader.obey(
+                new ArchiveOrders(
+                        1,
+                        true,
+                        List.of(),
+                        List.of(),
+                        0,
+                        Optional.of(new ArchiveOrders.Detail(Optional.of(folded), List.of()))));
         work();
     }
 

@@ -6,6 +6,7 @@ import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.model.Bytes;
@@ -137,6 +138,8 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
         return LongStream.rangeClosed(first, last).boxed().toList();
     }
 
+    final List<List<TableId>> markedTables = new ArrayList<>();
+
     List<String> files() throws IOException {
         return disk.list("spool").stream()
                 .filter(name -> name.endsWith(".spool") || name.endsWith(".held"))
@@ -144,13 +147,19 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     @Override
-    public void mark(long wantedMicros, long demand, Runnable then) {
+    public void mark(Marks.Order order, Runnable then) {
+        markedTables.add(order.tables());
         if (!leads) {
             then.run();
         } else if (marks) {
             spool.give(
                     new ArchiveRecord.Mark(
-                            GROUP, TABLE, lastLsn, KeyRange.ALL, wantedMicros, demand));
+                            GROUP,
+                            TABLE,
+                            lastLsn,
+                            KeyRange.ALL,
+                            order.wantedMicros(),
+                            order.demand()));
             then.run();
         }
     }

@@ -11,6 +11,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UploaderTest extends SpoolFixture {
@@ -35,6 +36,19 @@ class UploaderTest extends SpoolFixture {
                 .hasSize(4)
                 .endsWith(new ArchiveRecord.Mark(GROUP, TABLE, 3, KeyRange.ALL, settledMicros, 0));
         assertThat(report().spool()).isEqualTo(ArchiveReport.Spool.EMPTY);
+    }
+
+    @Test
+    void aDemandForSomeTablesDoesNotPutOffTheMarksOfAll() throws IOException {
+        give(1);
+        var detail = Optional.of(new ArchiveOrders.Detail(Optional.empty(), List.of(TABLE)));
+        for (int demand = 1; demand <= 3; demand++) {
+            nowNanos += PERIOD_NANOS / 3;
+            uploader.obey(new ArchiveOrders(1, true, List.of(), List.of(), demand, detail));
+            work();
+            assertThat(report().demandServed()).isEqualTo(demand);
+        }
+        assertThat(markedTables).containsExactly(List.of(TABLE), List.of(TABLE), List.of());
     }
 
     @Test
