@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of a storage node: many replicas with one owner thread, and the leases between that
@@ -156,17 +157,18 @@ public final class StorageShard {
             shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
             replica.storage().onCall(from, call);
-            if (mayJumpQueue(replica)) {
-                shard.awake().hurry(replica, shard.nowNanos());
-            }
+            hurry(replica);
         }
     }
 
-    /** Returns whether a group that is waited for has to campaign before the idle ones. */
-    private boolean mayJumpQueue(HostedReplica replica) {
-        return shard.awake().hasBacklog()
+    /** Lets a group that is waited for, and has no leader, campaign before the idle ones. */
+    private void hurry(@Nullable HostedReplica replica) {
+        if (replica != null
+                && shard.awake().hasBacklog()
                 && !replica.group().hearsLeader(shard.nowNanos())
-                && parts.handOver.mayCampaign();
+                && parts.handOver.mayCampaign()) {
+            shard.awake().tickNow(replica, shard.nowNanos());
+        }
     }
 
     private void onGroupMessage(Address from, GroupId group, GroupMessage message) {
@@ -318,10 +320,7 @@ public final class StorageShard {
         shard.leases().onTick(now, this::sendToNode);
         watchPeers();
         parts.handOver.onTick();
-        HostedReplica system = replicas.find(GroupId.SYSTEM);
-        if (system != null && mayJumpQueue(system)) {
-            shard.awake().tickNow(system, now);
-        }
+        hurry(replicas.find(GroupId.SYSTEM));
         shard.awake().onTick(now, parts.handOver.mayCampaign());
         shard.logs().onTick(replicas.all(), now);
         shard.pages().onTick(now);

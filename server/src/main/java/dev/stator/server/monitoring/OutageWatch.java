@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class OutageWatch implements AutoCloseable {
     private static final long LOOK_MILLIS = 250;
 
-    /** Beyond 5,000 replicas the looks are rarer, or they would slow the elections down. */
-    private static final long REPLICAS_PER_MILLI = 20;
+    /** Beyond 25,000 replicas the looks are rarer, or they would slow the elections down. */
+    private static final long REPLICAS_PER_MILLI = 100;
 
     /** While nothing changes, only every fourth look takes the time of the shards. */
     private static final int CALM_LOOKS = 4;

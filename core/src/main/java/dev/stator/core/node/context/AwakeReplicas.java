@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedSet;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +25,6 @@ public final class AwakeReplicas {
      * way.
      */
     static final int CAMPAIGNS_MAX = 128;
-
-    /**
-     * The same while a client waits for a leader. Its request and that election take ten messages
-     * in a row, and each would wait for the work of all other campaigns.
-     */
-    static final int YIELDING_CAMPAIGNS_MAX = 8;
-
-    /** How long the others yield after a client's call. A router calls again before that. */
-    static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The most replicas that get one tick; the others come first in the next one. All replicas wake
@@ -74,9 +64,6 @@ public final class AwakeReplicas {
 
     private @Nullable NavigableMap<GroupId, ? extends Sleeper> nextSweep;
 
-    private boolean yields;
-    private long yieldsUntilNanos;
-
     /** Wakes a replica. */
     void add(Sleeper replica) {
         awake.add(replica);
@@ -107,8 +94,7 @@ public final class AwakeReplicas {
         if (unswept == null) {
             return;
         }
-        int left =
-                isCongested || yields ? SWEPT_MIN : Math.max(SWEPT_MIN, TICKED_MAX - awake.size());
+        int left = isCongested ? SWEPT_MIN : Math.max(SWEPT_MIN, TICKED_MAX - awake.size());
         for (var next : unswept.entrySet()) {
             if (left-- == 0) {
                 unswept = unswept.tailMap(next.getKey(), true);
@@ -138,7 +124,6 @@ public final class AwakeReplicas {
      */
     public void onTick(long nowNanos, boolean mayCampaign) {
         wakeUntil(nowNanos);
-        yields &= yieldsUntilNanos - nowNanos > 0;
         campaigning.removeIf(replica -> !replica.campaigns());
         int present = Math.min(awake.size(), TICKED_MAX);
         for (int i = 0; i < TICKED_MAX && !candidates.isEmpty() && isATurn(mayCampaign); i++) {
@@ -163,16 +148,8 @@ public final class AwakeReplicas {
         tick(replica, campaigning.size() < 2 * CAMPAIGNS_MAX, nowNanos);
     }
 
-    /** Ticks a replica that a client waits for at once, and slows the others down for a while. */
-    public void hurry(Sleeper replica, long nowNanos) {
-        yields = true;
-        yieldsUntilNanos = nowNanos + YIELD_NANOS;
-        tickNow(replica, nowNanos);
-    }
-
     private boolean isATurn(boolean mayCampaign) {
-        return mayCampaign
-                && campaigning.size() < (yields ? YIELDING_CAMPAIGNS_MAX : CAMPAIGNS_MAX);
+        return mayCampaign && campaigning.size() < CAMPAIGNS_MAX;
     }
 
     private void tick(Sleeper replica, boolean mayCampaign, long nowNanos) {

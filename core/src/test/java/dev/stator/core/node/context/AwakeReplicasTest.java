@@ -210,23 +210,4 @@ class AwakeReplicasTest {
                 .as("also those that had woken before")
                 .allMatch(replica -> replica.ticks > 0);
     }
-
-    @Test
-    void idleGroupsYieldForAWhileToOneThatAClientWaitsFor() {
-        Replica last = new Replica();
-        for (int i = 0; i < 3 * AwakeReplicas.CAMPAIGNS_MAX; i++) {
-            last = new Replica();
-            last.wantsToLead = true;
-            awake.add(last);
-        }
-        awake.onTick(0, true);
-        awake.hurry(last, 0);
-        assertThat(last.campaigns()).isTrue();
-        campaigning.forEach(replica -> replica.wantsToLead = false);
-        campaigning.clear();
-        awake.onTick(AwakeReplicas.YIELD_NANOS - 1, true);
-        assertThat(campaigning).hasSize(AwakeReplicas.YIELDING_CAMPAIGNS_MAX);
-        awake.onTick(AwakeReplicas.YIELD_NANOS, true);
-        assertThat(campaigning).hasSize(AwakeReplicas.CAMPAIGNS_MAX);
-    }
 }
