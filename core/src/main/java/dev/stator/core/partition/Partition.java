@@ -103,7 +103,6 @@ public final class Partition {
     private long changedLsn;
 
     private @Nullable Urgency urgency;
-    private @Nullable UndecidedWrites undecided;
 
     private PartitionState state;
     private byte[] encodedState;
@@ -287,8 +286,8 @@ public final class Partition {
     }
 
     /**
-     * This replica leads no more, or is to be closed. Every write that waits is answered, but for
-     * the {@link UndecidedWrites}. Reads that were let through go on.
+     * This replica leads no more, or is to be closed. Every write that waits is answered. Reads
+     * that were let through go on.
      */
     public void stopLeading() {
         if (serving.leading()) {
@@ -296,10 +295,7 @@ public final class Partition {
             term++;
             readsRows = false;
             changesRecords = false;
-            List<PendingWrite> proposed = writes.abandon(state.maxDeleteMicros());
-            if (!proposed.isEmpty()) {
-                undecided = new UndecidedWrites(host, state.appliedBallot(), proposed);
-            }
+            writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
             expiry.stop();
             splitProposer.abandon();
@@ -313,9 +309,6 @@ public final class Partition {
      */
     public void close() {
         stopLeading();
-        if (undecided != null) {
-            undecided.close();
-        }
         reads.close();
         items.close();
     }
@@ -358,10 +351,6 @@ public final class Partition {
         }
         items.committed(entry.lsn(), effects.items());
         reads.committed(entry.lsn(), effects.items());
-        if (undecided != null) {
-            undecided.committed(entry);
-            undecided = undecided.isEmpty() ? null : undecided;
-        }
         urgency = null;
         if (serving.leading()) {
             if (effects.newExpirySeconds() != 0) {
@@ -680,15 +669,11 @@ public final class Partition {
     }
 
     /**
-     * Deletes items whose time to live has passed, and gives up overdue {@link UndecidedWrites}.
+     * Deletes items whose time to live has passed.
      *
      * @return for how long nothing is to be done; {@code Long.MAX_VALUE} for ever
      */
     public long expireItems(long nowNanos) {
-        if (undecided != null && !undecided.isEmpty()) {
-            undecided.expire();
-            return UndecidedWrites.LOOK_EVERY_NANOS; // No leader serves here meanwhile.
-        }
         if (!serving.leading()) {
             return Long.MAX_VALUE;
         }

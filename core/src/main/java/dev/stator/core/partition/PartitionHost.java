@@ -190,11 +190,6 @@ public interface PartitionHost {
             return false;
         }
 
-        /** Returns whether {@link PartitionHost#hasGivenUp} becomes true in time. */
-        default boolean hasDeadline() {
-            return false;
-        }
-
         /** See {@link Waiter#account}. */
         default long account() {
             return Waiter.NONE.account();

@@ -20,6 +20,7 @@ import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionRequest.Write;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.Finished;
+import dev.stator.core.wire.PartitionResponse.Indeterminate;
 import dev.stator.core.wire.PartitionResponse.Served;
 import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -66,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  * change is committed that made the image it was evaluated on.
  */
 final class Writes {
+    private static final Indeterminate INDETERMINATE = new Indeterminate();
     private static final Finished FINISHED = new Finished();
 
     private final PartitionHost host;
@@ -670,19 +672,19 @@ final class Writes {
     }
 
     /**
-     * This replica leads no more. Returns the writes that are only proposed, unanswered; of the
-     * rest nothing was done. The memory of deletes goes back to what is committed.
+     * This replica leads no more. The outcome of what is only proposed is unknown; of the rest
+     * nothing was done. The memory of deletes goes back to what is committed.
      */
-    List<PendingWrite> abandon(long committedMaxDeleteMicros) {
+    void abandon(long committedMaxDeleteMicros) {
         List<KeyQueue> queues = new ArrayList<>(keys.values());
         keys.clear();
         gathered = List.of();
         prepared.abandon();
         collections.abandon();
-        List<PendingWrite> undecided = proposed.abandon();
-        for (PendingWrite write : undecided) {
+        for (PendingWrite write : proposed.abandon()) {
             List<PendingWrite.Answer> dependents = write.dependents();
             waitingCount -= dependents.size();
+            host.answer(write.answer().caller(), INDETERMINATE);
             for (PendingWrite.Answer dependent : dependents) {
                 host.answer(dependent.caller(), Refusals.LEADERSHIP_LOST);
             }
@@ -694,7 +696,6 @@ final class Writes {
         }
         Invariants.check(waitingCount == 0, "a waiting caller was forgotten", waitingCount, 0);
         timestamps.abandon(committedMaxDeleteMicros);
-        return undecided;
     }
 
     private void answerWaiting(KeyQueue queue, PartitionResponse response) {

@@ -260,7 +260,7 @@ final class ScriptedCluster {
         int id = history.invoked(request);
         asked.add(node.host);
         long takenLsn = node.takenLsn();
-        node.partition.handle(new TestCaller(id, false, id % 2 == 0), request);
+        node.partition.handle(new TestCaller(id), request);
         return takenLsn;
     }
 

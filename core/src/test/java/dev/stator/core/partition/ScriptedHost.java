@@ -78,11 +78,7 @@ final class ScriptedHost implements PlainPartitionHost {
     int featureLevel = FeatureLevel.HIGHEST;
     boolean wantsFlush;
 
-    record TestCaller(int id, boolean isOfBatch, boolean hasDeadline) implements Caller {
-        TestCaller(int id, boolean isOfBatch) {
-            this(id, isOfBatch, false);
-        }
-
+    record TestCaller(int id, boolean isOfBatch) implements Caller {
         TestCaller(int id) {
             this(id, false);
         }

@@ -299,13 +299,7 @@ public final class HostedReplica
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
         long expiryNanos = storage.expireItems();
         logShare.update(this);
-        if (feeds || indexes.holdsCut()) {
-            return 0;
-        }
-        // A candidate that named a time would lose its place in the queue.
-        return idleNanos == ReplicationGroup.AWAITS_TURN
-                ? idleNanos
-                : Math.min(idleNanos, expiryNanos);
+        return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
     }
 
     @Override

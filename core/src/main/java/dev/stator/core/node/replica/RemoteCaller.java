@@ -38,11 +38,6 @@ record RemoteCaller(
     }
 
     @Override
-    public boolean hasDeadline() {
-        return waiter.hasDeadline();
-    }
-
-    @Override
     public long account() {
         return waiter.account();
     }
