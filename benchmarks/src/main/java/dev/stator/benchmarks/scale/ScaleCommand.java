@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         description =
                 "Measures the control plane of a large cluster, in one process. Three nodes are real, with the system group, auto-admin, MemDS and the archiver. The other storage nodes are stand-ins without data.",
         footer = {
-            "%nEach row also has the most processor time that auto-admin or MemDS took for one event, and the largest message. A million groups need 8 GiB of heap.",
+            "%nEach row also has the most processor time that auto-admin or MemDS took for one event, and the largest message. A million groups need 12 GiB of heap.",
             "%nExit codes: 0 done; 1 a wrong result, or a failed node or request; 2 wrong flags."
         })
 public final class ScaleCommand implements Callable<Integer> {
