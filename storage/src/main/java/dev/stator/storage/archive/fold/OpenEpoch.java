@@ -221,7 +221,7 @@ final class OpenEpoch {
         return true;
     }
 
-    /** Gives the trash the manifest that is kept no longer, with the pieces that only it had. */
+    /** Gives the trash the manifest below the kept ones, with the pieces that only it has. */
     private void discardBefore(Manifest latest) {
         long replaced = latest.head().number() - Manifests.KEPT;
         if (replaced > 0) {
