@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.nodes;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.reports.GroupSet;
 import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
@@ -18,10 +19,8 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 
 /**
@@ -49,18 +48,18 @@ final class GroupReader {
                         .nodes()
                         .named(request.nodeName())
                         .map(node -> context.replicas().on(node.node()))
-                        .orElse(Collections.emptyNavigableSet()));
+                        .orElse(new GroupSet()));
     }
 
     /** Lists the system group, and those of the given groups that are not being deleted. */
-    private AdminResponse list(GroupId after, int wanted, NavigableSet<GroupId> among) {
+    private AdminResponse list(GroupId after, int wanted, GroupSet among) {
         List<GroupReport> page = new ArrayList<>();
 
         int limit = Math.clamp(wanted, 1, LIMIT_MAX);
         if (GroupId.SYSTEM.compareTo(after) > 0) {
             page.add(report(GroupId.SYSTEM, "", List.of()));
         }
-        for (GroupId id : among.tailSet(after, false)) {
+        for (GroupId id = among.higher(after); id != null; id = among.higher(id)) {
             ReplicaIndex.Group group = context.replicas().find(id).orElseThrow();
             TableDescriptor table = context.tables().find(group.table()).orElseThrow().table();
             if (isDeleting(table, group.partition())) {

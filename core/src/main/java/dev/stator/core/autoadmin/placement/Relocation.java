@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.placement;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.reports.GroupSet;
 import dev.stator.core.autoadmin.reports.Headroom;
 import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.autoadmin.splits.Findings;
@@ -308,12 +309,13 @@ public final class Relocation {
 
     /** Balancing moves the groups with the fewest requests; hot groups are left to Cooling. */
     private Stream<Balancing.Group> coldestFirst(NodeId node) {
-        Set<GroupId> groups = context.replicas().on(node);
+        GroupSet groups = context.replicas().on(node);
         ToLongFunction<GroupId> load =
                 group -> findings.groups().contains(group) ? findings.of(group).load() : 0;
         return Stream.concat(
-                        groups.stream().filter(group -> load.applyAsLong(group) == 0),
-                        groups.stream()
+                        groups.after(ReplicaIndex.START)
+                                .filter(group -> load.applyAsLong(group) == 0),
+                        groups.after(ReplicaIndex.START)
                                 .filter(group -> load.applyAsLong(group) > 0)
                                 .sorted(Comparator.comparingLong(load)))
                 .flatMap(this::reported);

@@ -4,9 +4,7 @@ import dev.stator.core.autoadmin.reports.ReplicaIndex;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,12 +96,9 @@ final class RelocationQueue {
     }
 
     List<GroupId> nextSwept() {
-        List<GroupId> slice = new ArrayList<>();
-        Iterator<GroupId> rest = replicas.all().tailSet(swept, false).iterator();
-        while (rest.hasNext() && slice.size() < SWEPT_MAX) {
-            slice.add(rest.next());
-        }
-        swept = rest.hasNext() ? slice.getLast() : ReplicaIndex.START;
+        List<GroupId> slice = replicas.all().after(swept).limit(SWEPT_MAX).toList();
+        boolean isLast = slice.isEmpty() || replicas.all().higher(slice.getLast()) == null;
+        swept = isLast ? ReplicaIndex.START : slice.getLast();
         return slice;
     }
 }

@@ -9,10 +9,9 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -33,8 +32,12 @@ public final class KnownReports<R> {
     /** Returns a report that says the same in less memory. */
     private final UnaryOperator<R> compact;
 
-    private NavigableMap<GroupId, R> young = new TreeMap<>();
-    private NavigableMap<GroupId, R> old = new TreeMap<>();
+    private final GroupMap<R> reports = new GroupMap<>();
+
+    /** The groups that have last reported in this generation, and in the one before. */
+    private GroupSet young = new GroupSet();
+
+    private GroupSet old = new GroupSet();
     private long generationEndsNanos;
     private boolean begun;
 
@@ -87,33 +90,40 @@ public final class KnownReports<R> {
         if (!begun || generationEndsNanos - nowNanos <= 0) {
             begun = true;
             generationEndsNanos = nowNanos + GENERATION_NANOS;
+            old.after(ReplicaIndex.START).forEach(reports::remove);
             old = young;
-            young = new TreeMap<>();
+            young = new GroupSet();
         }
         GroupId of = group.apply(report);
-        R renewed = young.get(of);
-        R known = renewed != null ? renewed : old.remove(of);
-        R latest = known;
+        old.remove(of);
+        young.add(of);
+        R known = reports.get(of);
         if (known == null
                 || (ballotRound.applyAsLong(report) >= ballotRound.applyAsLong(known)
                         && !report.equals(known))) {
-            latest = compact.apply(report);
-        }
-        if (latest != null && !latest.equals(renewed)) {
-            young.put(group.apply(latest), latest);
+            R latest = compact.apply(report);
+            if (!latest.equals(known)) {
+                reports.put(of, latest);
+            }
         }
         return Optional.ofNullable(known);
     }
 
     public void forget(GroupRanges ended) {
         for (GroupRanges.Range range : ended.ranges()) {
-            range.in(young).clear();
-            range.in(old).clear();
+            for (GroupSet generation : List.of(young, old)) {
+                generation
+                        .after(new GroupId(range.first() - 1))
+                        .takeWhile(each -> each.compareTo(new GroupId(range.last())) <= 0)
+                        .forEach(each -> {
+                            generation.remove(each);
+                            reports.remove(each);
+                        });
+            }
         }
     }
 
     public Optional<R> find(GroupId of) {
-        R report = young.get(of);
-        return Optional.ofNullable(report != null ? report : old.get(of));
+        return Optional.ofNullable(reports.get(of));
     }
 }

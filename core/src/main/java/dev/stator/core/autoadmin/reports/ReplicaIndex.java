@@ -8,16 +8,11 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,14 +39,14 @@ public final class ReplicaIndex {
 
     private final KnownReports<GroupRoute> routes;
     private final Consumer<Group> changed;
-    private final NavigableMap<GroupId, Group> groups = new TreeMap<>();
-
-    private final NavigableSet<GroupId> unreported = new TreeSet<>();
+    private final GroupMap<Group> groups = new GroupMap<>();
+    private final GroupSet all = new GroupSet();
+    private final GroupSet unreported = new GroupSet();
 
     /** None of these three maps is iterated. */
     private final Map<TableId, TableDescriptor> tables = new HashMap<>();
 
-    private final Map<NodeId, NavigableSet<GroupId>> byNode = new HashMap<>();
+    private final Map<NodeId, GroupSet> byNode = new HashMap<>();
     private final Map<NodeId, Integer> leads = new HashMap<>();
 
     /**
@@ -98,14 +93,18 @@ public final class ReplicaIndex {
 
     private void removeAll(List<PartitionDescriptor> partitions) {
         for (PartitionDescriptor partition : partitions) {
-            uncount(Objects.requireNonNull(groups.remove(new GroupId(partition.groupId()))));
+            GroupId id = new GroupId(partition.groupId());
+            uncount(Objects.requireNonNull(groups.get(id)));
+            groups.remove(id);
+            all.remove(id);
         }
     }
 
     private void add(Group group) {
         groups.put(group.id, group);
+        all.add(group.id);
         for (Member member : group.members()) {
-            byNode.computeIfAbsent(member.node(), _ -> new TreeSet<>()).add(group.id);
+            byNode.computeIfAbsent(member.node(), _ -> new GroupSet()).add(group.id);
         }
         if (group.route != null) {
             leads.merge(group.route.leader(), 1, Integer::sum);
@@ -131,19 +130,19 @@ public final class ReplicaIndex {
     }
 
     /** Returns a view of all groups. */
-    public NavigableSet<GroupId> all() {
-        return Collections.unmodifiableNavigableSet(groups.navigableKeySet());
+    public GroupSet all() {
+        return all;
     }
 
     /** Returns a view of the groups of which the node is a member. */
-    public NavigableSet<GroupId> on(NodeId node) {
-        return Collections.unmodifiableNavigableSet(
-                byNode.getOrDefault(node, Collections.emptyNavigableSet()));
+    public GroupSet on(NodeId node) {
+        return Objects.requireNonNullElseGet(byNode.get(node), GroupSet::new);
     }
 
     /** Returns whether the leaders of all groups below this one have reported. */
     public boolean areReportedBelow(GroupId group) {
-        return unreported.lower(group) == null;
+        GroupId first = unreported.higher(START);
+        return first == null || first.compareTo(group) >= 0;
     }
 
     public int ledBy(NodeId node) {

@@ -5,9 +5,12 @@ import static dev.stator.core.metadata.SampleTables.NODE_A;
 import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class KnownReportsTest {
@@ -36,5 +39,24 @@ class KnownReportsTest {
         assertThat(reports.find(GROUP)).isPresent();
         reports.put(other, 2 * KnownReports.GENERATION_NANOS);
         assertThat(reports.find(GROUP)).isEmpty();
+        assertThat(reports.find(other.group())).contains(other);
+    }
+
+    @Test
+    void endedGroupsAreForgottenInBothGenerations() {
+        for (long id = 2; id < 10_000; id++) {
+            reports.put(new GroupRoute(new GroupId(id), NODE_A, MEMBERS, 1), 0);
+        }
+        for (long id = 2; id < 10_000; id += 2) {
+            reports.put(
+                    new GroupRoute(new GroupId(id), NODE_A, MEMBERS, 1),
+                    KnownReports.GENERATION_NANOS);
+        }
+        reports.forget(new GroupRanges(List.of(new GroupRanges.Range(4, 9_997))));
+
+        assertThat(
+                        LongStream.range(0, 10_001)
+                                .filter(id -> reports.find(new GroupId(id)).isPresent()))
+                .containsExactly(2L, 3L, 9_998L, 9_999L);
     }
 }
