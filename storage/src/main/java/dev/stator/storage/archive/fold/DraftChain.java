@@ -39,6 +39,17 @@ final class DraftChain {
     /** What is kept of a mark for its demand. */
     record Demanded(long lsn, KeyRange range, long demand) {}
 
+    /** A {@link Chain.Mark} that an idle group's next mark changes in place. */
+    private static final class Settled {
+        final long lsn;
+        long micros;
+
+        Settled(Chain.Mark mark) {
+            lsn = mark.lsn();
+            micros = mark.settledMicros();
+        }
+    }
+
     private final GroupId group;
     private final GroupClock clock = new GroupClock();
 
@@ -53,7 +64,7 @@ final class DraftChain {
     private final NavigableMap<Long, Long> ahead = new TreeMap<>();
 
     /** Both the LSNs and the settled times rise. */
-    private final List<Chain.Mark> marks = new ArrayList<>();
+    private final List<Settled> marks = new ArrayList<>();
 
     private final NavigableMap<Long, Chain.Split> splits = new TreeMap<>();
     private final List<Chain.PartialBase> bases = new ArrayList<>();
@@ -81,7 +92,7 @@ final class DraftChain {
         exactFromLsn = chain.exactFromLsn();
         floorMin = chain.floorMin();
         chain.ahead().forEach(stretch -> ahead.put(stretch.firstLsn(), stretch.lastLsn()));
-        marks.addAll(chain.marks());
+        chain.marks().forEach(mark -> marks.add(new Settled(mark)));
         chain.splits().forEach(this::add);
         bases.addAll(chain.bases());
     }
@@ -96,7 +107,7 @@ final class DraftChain {
                 exactFromLsn,
                 floorMin,
                 stretches,
-                marks,
+                marks.stream().map(mark -> new Chain.Mark(mark.lsn, mark.micros)).toList(),
                 List.copyOf(splits.values()),
                 bases);
     }
@@ -138,9 +149,9 @@ final class DraftChain {
     /** Returns the time up to which no change lies above an LSN, or zero. */
     long settledMicros(long lsn) {
         long settled = 0;
-        for (Chain.Mark mark : marks) {
-            if (mark.lsn() <= lsn) {
-                settled = mark.settledMicros();
+        for (Settled mark : marks) {
+            if (mark.lsn <= lsn) {
+                settled = mark.micros;
             }
         }
         return settled;
@@ -186,13 +197,16 @@ final class DraftChain {
         if (settledMicros(mark.lsn()) >= mark.settledMicros()) {
             return;
         }
-        marks.removeIf(other ->
-                other.lsn() >= mark.lsn() && other.settledMicros() <= mark.settledMicros());
-        marks.add(mark);
-        marks.sort(Comparator.comparingLong(Chain.Mark::lsn));
+        if (marks.size() == 1 && marks.getFirst().lsn == mark.lsn()) {
+            marks.getFirst().micros = mark.settledMicros();
+            return;
+        }
+        marks.removeIf(other -> other.lsn >= mark.lsn() && other.micros <= mark.settledMicros());
+        marks.add(new Settled(mark));
+        marks.sort(Comparator.comparingLong(each -> each.lsn));
         // A child takes over the last mark before its split.
         long usedLsn = splits.isEmpty() ? reachedLsn : Math.min(reachedLsn, splits.firstKey() - 1);
-        while (marks.size() > 1 && marks.get(1).lsn() <= usedLsn) {
+        while (marks.size() > 1 && marks.get(1).lsn <= usedLsn) {
             marks.removeFirst();
         }
         if (marks.size() > MARKS_MAX) {
@@ -323,7 +337,7 @@ final class DraftChain {
 
     /** Returns whether the chain knows of entries that it cannot reach. */
     boolean hasHole() {
-        return !ahead.isEmpty() || (!marks.isEmpty() && marks.getLast().lsn() > reachedLsn);
+        return !ahead.isEmpty() || (!marks.isEmpty() && marks.getLast().lsn > reachedLsn);
     }
 
     /** Returns true once for each hole. */

@@ -15,12 +15,11 @@ import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -44,7 +43,12 @@ final class DraftTable {
     private final List<Clocks.Correction> corrections = new ArrayList<>();
     private final List<Long> sparedPins = new ArrayList<>();
     private final DraftDoubts doubts = new DraftDoubts();
-    private final NavigableMap<GroupId, DraftChain> chains = new TreeMap<>();
+
+    /** In the order of their groups. */
+    private final List<DraftChain> chains = new ArrayList<>();
+
+    /** The chains' groups, and room for more. A search in them touches little memory. */
+    private long[] groups = new long[1];
 
     /** When the table came back into the archive; entries from before were not spooled. */
     private long resumedMicros;
@@ -70,7 +74,7 @@ final class DraftTable {
         frozen.addAll(table.frozen());
         ended.addAll(table.ended());
         doubts.all().addAll(table.doubts());
-        table.chains().forEach(chain -> chains.put(chain.group(), new DraftChain(chain)));
+        table.chains().forEach(chain -> add(new DraftChain(chain)));
         table.clocks().groups().forEach(group -> chain(group.id()).clock().load(group));
         corrections.addAll(table.clocks().corrections());
         sparedPins.addAll(table.clocks().sparedPins());
@@ -85,16 +89,14 @@ final class DraftTable {
                 pins,
                 frozen,
                 ended,
-                chains.values().stream().map(DraftChain::toChain).toList(),
+                chains.stream().map(DraftChain::toChain).toList(),
                 doubts.all(),
                 clocks());
     }
 
     Clocks clocks() {
         return new Clocks(
-                chains.values().stream()
-                        .map(chain -> chain.clock().toGroup(chain.group()))
-                        .toList(),
+                chains.stream().map(chain -> chain.clock().toGroup(chain.group())).toList(),
                 List.copyOf(corrections),
                 List.copyOf(sparedPins));
     }
@@ -141,15 +143,32 @@ final class DraftTable {
     }
 
     Collection<DraftChain> chains() {
-        return chains.values();
+        return chains;
     }
 
     @Nullable DraftChain find(GroupId group) {
-        return chains.get(group);
+        int position = positionOf(group);
+        return position < 0 ? null : chains.get(position);
     }
 
     DraftChain chain(GroupId group) {
-        return chains.computeIfAbsent(group, DraftChain::new);
+        DraftChain known = find(group);
+        return known != null ? known : add(new DraftChain(group));
+    }
+
+    private int positionOf(GroupId group) {
+        return Arrays.binarySearch(groups, 0, chains.size(), group.value());
+    }
+
+    private DraftChain add(DraftChain chain) {
+        int position = -positionOf(chain.group()) - 1;
+        if (chains.size() == groups.length) {
+            groups = Arrays.copyOf(groups, 2 * groups.length);
+        }
+        System.arraycopy(groups, position, groups, position + 1, chains.size() - position);
+        groups[position] = chain.group().value();
+        chains.add(position, chain);
+        return chain;
     }
 
     // ---- Reach
@@ -166,7 +185,7 @@ final class DraftTable {
     /** Returns the latest demand after which all keys have a mark that their chain has reached. */
     Reach reach() {
         List<DraftChain.Demanded> marks =
-                chains.values().stream().flatMap(chain -> chain.demanded().stream()).toList();
+                chains.stream().flatMap(chain -> chain.demanded().stream()).toList();
         long demand = Long.MAX_VALUE;
         for (var slice : KeySlices.of(marks, DraftChain.Demanded::range).values()) {
             demand =
@@ -182,10 +201,10 @@ final class DraftTable {
      * millisecond of the highest timestamp, whatever the leaders' clocks were.
      */
     void settleIfLast() {
-        if (chains.values().stream().anyMatch(DraftChain::hasLastMark)
+        if (chains.stream().anyMatch(DraftChain::hasLastMark)
                 && reach().demand() == ArchiveRecord.Mark.LAST) {
             long micros = highestMicros + TimeUnit.MILLISECONDS.toMicros(1);
-            for (DraftChain chain : chains.values()) {
+            for (DraftChain chain : chains) {
                 chain.add(new Chain.Mark(chain.reachedLsn(), micros));
                 chain.clock()
                         .endGaps(
@@ -243,7 +262,7 @@ final class DraftTable {
      * has no known range, so it may have such versions.
      */
     void distrust(Predicate<KeyRange> isAffected, long fromMicros) {
-        for (DraftChain chain : chains.values()) {
+        for (DraftChain chain : chains) {
             if (!chain.hasSpan() || isAffected.test(chain.range())) {
                 end(chain.span());
                 chain.breakAbove(0);
@@ -266,7 +285,7 @@ final class DraftTable {
     /** Replaces a chain's marks, which have been ahead since a time, by its last one. */
     void turnBack(DraftChain chain, long sinceMicros, long nowMicros) {
         GroupClock clock = chain.clock();
-        long micros = clock.mark.micros();
+        long micros = clock.mark().micros();
         freeze(chain, Math.min(sinceMicros, clock.settledMicros + 1));
         ended.replaceAll(span ->
                 span.toMicros() > micros && span.range().intersect(chain.range()).isPresent()
@@ -274,7 +293,7 @@ final class DraftTable {
                         : span);
         ended.removeIf(Span::isEmpty);
         chain.forgetMarks();
-        chain.add(new Chain.Mark(clock.mark.lsn(), clock.settledMicros));
+        chain.add(new Chain.Mark(clock.mark().lsn(), clock.settledMicros));
         if (horizonMicros > nowMicros) {
             // Merges have kept the last version of each key, which is all that the present needs.
             horizonMicros = micros - 1;
@@ -304,7 +323,7 @@ final class DraftTable {
         clock.endGaps(new Clocks.Reading(whole.lsn(), from), limitMicros);
         clock.highest = new Clocks.Reading(whole.lsn(), from + Dating.TOLERANCE_MICROS);
         highestMicros = 0;
-        chains.values().forEach(each -> stamped(each.clock().highest.micros()));
+        chains.forEach(each -> stamped(each.clock().highest.micros()));
     }
 
     List<Clocks.Correction> corrections() {
@@ -326,7 +345,7 @@ final class DraftTable {
 
     /** Returns whether a group's marks have not passed the gaps that wrong clocks have left. */
     boolean endsInClockGap() {
-        return chains.values().stream()
+        return chains.stream()
                 .anyMatch(chain ->
                         chain.hasSpan()
                                 && chain.clock()
@@ -448,16 +467,16 @@ final class DraftTable {
         return settledTimesOfFirst(chains.size());
     }
 
-    LongStream settledTimesOfFirst(int groups) {
-        return chains.values().stream()
-                .limit(groups)
+    LongStream settledTimesOfFirst(int count) {
+        return chains.stream()
+                .limit(count)
                 .mapToLong(chain -> chain.settledMicros(Long.MAX_VALUE))
                 .filter(micros -> micros > 0);
     }
 
     /** The horizon follows the slowest group, so that a clock that is ahead does not move it. */
     void age(long nowMicros, long slackMicros) {
-        chains.values().forEach(DraftChain::dropUselessBases);
+        chains.forEach(DraftChain::dropUselessBases);
         long settled = settledTimes().min().orElse(0);
         forgetBefore(Math.min(nowMicros, settled) - periodMicros - slackMicros);
     }
@@ -477,7 +496,7 @@ final class DraftTable {
         horizonMicros = Math.max(horizonMicros, micros);
         corrections.removeIf(each ->
                 each.highestMicros() < horizonMicros && pins.stream().noneMatch(each::appliesAt));
-        for (DraftChain chain : chains.values()) {
+        for (DraftChain chain : chains) {
             chain.clock()
                     .refusals
                     .removeIf(each ->
@@ -502,7 +521,7 @@ final class DraftTable {
 
     /** Ends the window of a pinned table, so that merges drop all that no pin needs. */
     void keepPinsOnly() {
-        for (DraftChain chain : chains.values()) {
+        for (DraftChain chain : chains) {
             end(chain.span());
             chain.breakAbove(0);
         }

@@ -22,7 +22,6 @@ final class GroupClock {
     private static final int REFUSALS_MAX = 16;
 
     Reading highest = new Reading(0, 0);
-    Reading mark = highest;
     long settledMicros;
     long latestMicros;
     final List<Gap> silences = new ArrayList<>();
@@ -31,9 +30,23 @@ final class GroupClock {
     /** Whether records have come since the last mark was held against the timestamps. */
     boolean hasNews;
 
+    /** Every group has a mark twice a minute. A new object for each would lengthen collections. */
+    private long markLsn;
+
+    private long markMicros;
+
+    Reading mark() {
+        return new Reading(markLsn, markMicros);
+    }
+
+    void mark(Reading reading) {
+        markLsn = reading.lsn();
+        markMicros = reading.micros();
+    }
+
     void load(Clocks.Group group) {
         highest = group.highest();
-        mark = group.mark();
+        mark(group.mark());
         settledMicros = group.settledMicros();
         latestMicros = group.latestMicros();
         silences.addAll(group.silences());
@@ -44,7 +57,7 @@ final class GroupClock {
         return new Clocks.Group(
                 id,
                 highest,
-                mark,
+                mark(),
                 settledMicros,
                 latestMicros,
                 List.copyOf(silences),

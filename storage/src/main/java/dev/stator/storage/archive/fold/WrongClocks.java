@@ -176,7 +176,7 @@ final class WrongClocks {
      * that goes on.
      */
     boolean isRoutine(DraftChain chain, ArchiveRecord.Mark mark) {
-        Reading last = chain.clock().mark;
+        Reading last = chain.clock().mark();
         return chain.hasSpan()
                 && !chain.hasHole()
                 && mark.lsn() == chain.reachedLsn()
@@ -200,15 +200,15 @@ final class WrongClocks {
     /** Takes a mark, unless this clock or a later mark shows that it is ahead. */
     void take(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
         GroupClock clock = chain.clock();
-        boolean isLatest = mark.lsn() >= clock.mark.lsn();
+        boolean isLatest = mark.lsn() >= clock.mark().lsn();
         if (mark.settledMicros()
-                > (isLatest ? draft.nowMicros() : clock.mark.micros()) + AHEAD_MICROS_MAX) {
+                > (isLatest ? draft.nowMicros() : clock.mark().micros()) + AHEAD_MICROS_MAX) {
             return;
         }
         takeDating(table, chain, mark);
         long micros = clockOf(mark);
         if (isLatest && micros != 0) {
-            clock.mark = new Reading(mark.lsn(), micros);
+            clock.mark(new Reading(mark.lsn(), micros));
             clock.settledMicros = mark.settledMicros();
             review(table, chain);
         }
@@ -303,12 +303,12 @@ final class WrongClocks {
         for (DraftTable table : tables) {
             for (DraftChain chain : table.chains()) {
                 GroupClock clock = chain.clock();
-                if (clock.mark.micros() == 0
+                if (clock.mark().micros() == 0
                         && clock.highest.micros() > endMicros
                         && chain.hasSpan()
                         && !table.hasEnded()) {
                     correctLast(table, chain);
-                } else if (clock.mark.micros() != 0
+                } else if (clock.mark().micros() != 0
                         && (clock.hasNews || (draft.isLast() && !table.hasEnded()))) {
                     review(table, chain);
                 }
@@ -336,7 +336,7 @@ final class WrongClocks {
     /** Holds the clock of a group's last mark against the times before that mark. */
     private void review(DraftTable table, DraftChain chain) {
         GroupClock clock = chain.clock();
-        Reading mark = clock.mark;
+        Reading mark = clock.mark();
         boolean isBefore = clock.highest.lsn() <= mark.lsn();
         long stamped =
                 isBefore || isAhead(clock.highest.micros() - SHORT_JUMP_MICROS)
@@ -436,7 +436,7 @@ final class WrongClocks {
 
     /** Takes back a group's marks. The table's other groups that were ahead wait for their own. */
     private void turnBack(DraftTable table, DraftChain chain) {
-        long micros = chain.clock().mark.micros();
+        long micros = chain.clock().mark().micros();
         for (DraftChain other : table.chains()) {
             long highest = highestOf(other);
             if (other != chain
