@@ -119,13 +119,17 @@ final class ScaleArchive implements AutoCloseable {
 
     /** Ends the uploads of a stand-in. */
     void stop(NodeId id) {
-
         nodes.removeIf(node -> node.id.equals(id));
     }
 
     /** Returns the watermarks that stand-ins have given out of turn since the last call. */
     long takeDemandedMarks() {
         return demandedMarks.sumThenReset();
+    }
+
+    /** Returns the number of the last manifest that an archivist has begun to store. */
+    long lastManifest() {
+        return manifests.keySet().stream().reduce(0L, Math::max);
     }
 
     Figures figuresOf(ArchiveStatus status) {

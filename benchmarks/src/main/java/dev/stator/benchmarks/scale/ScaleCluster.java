@@ -43,6 +43,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -283,6 +284,16 @@ final class ScaleCluster implements AutoCloseable {
     void kill(NodeId node) {
         network.disconnect(node);
         Objects.requireNonNull(real.remove(node)).close();
+    }
+
+    /** A long step of the archivist outlasts its node's end, and holds on to its memory. */
+    void awaitThreadsOf(NodeId node) throws InterruptedException {
+        String prefix = new NodeList(0, members).find(node).orElseThrow().name() + "-";
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith(prefix)) {
+                thread.join(Duration.ofMinutes(1));
+            }
+        }
     }
 
     /** Waits for a condition, and fails if a node fails or the wait is hopeless. */

@@ -100,18 +100,20 @@ final class ScaleRun {
         row("growth", "%,d tables after %.0f s", tables.count(), seconds());
     }
 
-    /** Waits for a manifest with all groups. */
+    /** Waits for a new manifest with all groups. */
     void archive() throws IOException, InterruptedException {
+        long before = cluster.archive.lastManifest();
         cluster.await(
                 "a manifest of all groups",
                 POLL_MILLIS,
                 () ->
                         cluster.manifest()
                                 .filter(it ->
-                                        it.groups() > tables.groups()
+                                        it.number() > before
+                                                && it.groups() > tables.groups()
                                                 && it.windows() >= tables.count())
                                 .isPresent());
-        row("archive", "all groups are in a manifest after %.0f s", seconds());
+        row("archive", "all groups are in a new manifest after %.0f s", seconds());
     }
 
     /** Measures the manifests until a backup is available, and all tables have reached its time. */
@@ -308,11 +310,12 @@ final class ScaleRun {
     }
 
     /** Ends the leading node, and measures what that frees. */
-    void heap() throws IOException {
+    void heap() throws IOException, InterruptedException {
         NodeId leader = cluster.leader();
         cluster.silence();
         long all = liveBytes();
         cluster.kill(leader);
+        cluster.awaitThreadsOf(leader);
         row(
                 "heap",
                 "%,d MiB on the leading node, of %,d MiB in the process",
