@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The measurements of one {@link ScaleCluster}. Each prints a row, and fails if its result is
@@ -30,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 final class ScaleRun {
     private static final long POLL_MILLIS = 200;
     private static final long BACKUP_SECONDS_MAX = 900;
+
+    /** Few nodes make few copies at once, and would take hours for many groups. */
+    private static final long COPY_SECONDS_MAX = 300;
 
     private final ScaleCluster cluster;
     private final ScaleTables tables;
@@ -263,22 +267,27 @@ final class ScaleRun {
                     seconds());
         }
         admin.ask(new NodeCall.ReplaceNode(lost.name()));
+        LongSupplier left =
+                () ->
+                        cluster.standIns.lacking(
+                                groups, member -> member.role() == Member.Role.STORAGE);
         cluster.await(
                 "storage replicas",
                 POLL_MILLIS,
                 () ->
-                        cluster.standIns.lacking(
-                                                groups,
-                                                member -> member.role() == Member.Role.STORAGE)
-                                        == 0
-                                && cluster.nodes().stream()
+                        left.getAsLong() > 0
+                                ? seconds() > COPY_SECONDS_MAX
+                                : cluster.nodes().stream()
                                         .anyMatch(node ->
                                                 node.node().node().equals(lost.node())
                                                         && node.replicas() == 0));
+        long made = groups.size() - left.getAsLong();
+        require(made > 0 || groups.isEmpty(), "no replica of the lost node was copied");
         row(
                 "it is replaced",
-                "%,d copies of %d ms each take %.0f s",
-                groups.size(),
+                "%s %,d copies of %d ms each take %.0f s",
+                made < groups.size() ? "the first" : "all",
+                made,
                 StandIns.CHANGE_MILLIS,
                 seconds());
     }

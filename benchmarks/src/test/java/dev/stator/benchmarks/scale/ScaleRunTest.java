@@ -25,6 +25,10 @@ class ScaleRunTest {
         }
 
         assertThat(printed.toString())
-                .contains("| 2,305 | ListGroups |", "all 3 pages", "| it is replaced |", "; 0 of ");
+                .contains(
+                        "| 2,305 | ListGroups |",
+                        "all 3 pages",
+                        "| it is replaced | all ",
+                        "; 0 of ");
     }
 }
