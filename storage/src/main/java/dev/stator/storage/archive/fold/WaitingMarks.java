@@ -1,6 +1,7 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.log.LogObjectName;
@@ -42,7 +43,7 @@ final class WaitingMarks {
     /** Lists a page or reads an object. It can be repeated. */
     void step() throws IOException {
         if (!unread.isEmpty()) {
-            read(unread.element());
+            readOrSkip(unread.element());
             unread.remove();
         } else if (listedUpTo != null) {
             String prefix = LogObjectName.prefix(epoch.cluster());
@@ -65,22 +66,42 @@ final class WaitingMarks {
                 .anyMatch(run -> run.run() == name.run() && run.sequence() >= name.sequence());
     }
 
-    /** Without a bad object's marks, the windows of idle tables only end a little earlier. */
-    private void read(LogObjectName name) throws IOException {
-        Map<Long, Boolean> isInManifest = new HashMap<>();
-        try {
-            LogObjectReader records =
-                    new LogObjectReader(name, epoch.store().read(name.toString()), epoch.seal());
-            for (ArchiveRecord record = records.next(); record != null; record = records.next()) {
-                var section = manifest.sectionOf(record.table());
-                if (record instanceof ArchiveRecord.Mark mark
-                        && !isInManifest.computeIfAbsent(
-                                section.number(), _ -> has(section.folded(), name))) {
-                    take(mark);
+    /**
+     * Nothing else runs meanwhile, so an object that stays bad is left out. Without its marks, the
+     * windows of idle tables only end a little earlier.
+     */
+    private void readOrSkip(LogObjectName name) throws IOException {
+        for (int reads = 1; ; reads++) {
+            try {
+                read(name);
+                return;
+            } catch (IOException e) {
+                if (reads == Epoch.READS) {
+                    // The listing fails while the store is away.
+                    if (!epoch.store().list(name.toString(), "", 1).isEmpty()) {
+                        draft.found(
+                                Kind.OBJECT_ALTERED,
+                                "the watermarks of %s cannot be read: %s"
+                                        .formatted(name, e.getMessage()),
+                                false);
+                    }
+                    return;
                 }
             }
-        } catch (IOException e) {
-            var _ = BadObject.of(e);
+        }
+    }
+
+    private void read(LogObjectName name) throws IOException {
+        Map<Long, Boolean> isInManifest = new HashMap<>();
+        LogObjectReader records =
+                new LogObjectReader(name, epoch.store().read(name.toString()), epoch.seal());
+        for (ArchiveRecord record = records.next(); record != null; record = records.next()) {
+            var section = manifest.sectionOf(record.table());
+            if (record instanceof ArchiveRecord.Mark mark
+                    && !isInManifest.computeIfAbsent(
+                            section.number(), _ -> has(section.folded(), name))) {
+                take(mark);
+            }
         }
     }
 

@@ -326,12 +326,12 @@ public final class OldArchive implements AutoCloseable {
             mustLoad = true;
             return;
         }
-        List<String> notes = notes(done);
-        clockGaps(manifest).ifPresent(notes::add);
         List<String> damage = new ArrayList<>(manifestDamage);
         if (checks) {
             checkManifest(published.head().number()).ifPresent(damage::add);
         }
+        List<String> notes = notes(done, damage);
+        clockGaps(manifest).ifPresent(notes::add);
         var _ = new Manifests(epoch).publish(manifest);
         findings.forEach(finding -> damage.add(finding.detail()));
         for (TableHistory table : manifest.tables()) {
@@ -377,10 +377,12 @@ public final class OldArchive implements AutoCloseable {
                 .noneMatch(known -> known.closed().equals(finding.closed()));
     }
 
-    private List<String> notes(LastFold done) throws IOException {
+    private List<String> notes(LastFold done, List<String> damage) throws IOException {
         List<String> notes = new ArrayList<>();
         if (checks) {
+            // The latest manifest may share the damaged section.
             checkManifest(published.head().number() - 1)
+                    .filter(bad -> !damage.contains(bad))
                     .ifPresent(bad -> notes.add(bad + "; a later manifest has replaced it"));
         }
         if (done.unfolded() > 0) {

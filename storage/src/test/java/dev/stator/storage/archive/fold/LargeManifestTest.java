@@ -161,6 +161,32 @@ class LargeManifestTest {
     }
 
     @Test
+    void aSuccessorReadsWaitingMarksAgainAfterAWrongAnswer() {
+        markAll();
+        archive.work();
+        archive.succeed();
+        store.isAnsweredWrongly = name -> name.startsWith("cluster/logs/");
+        store.wrongAnswers = 2;
+        assertThat(archive.work().findings()).isEmpty();
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+    }
+
+    @Test
+    void aSuccessorGoesOnWithoutWaitingMarksThatItCannotRead() throws IOException {
+        markAll();
+        archive.work();
+        String refused = store.names("cluster/logs/").getLast();
+        store.isRefused = refused::equals;
+        archive.succeed();
+        archive.upload(0, log.put(1, "new"), log.laterMark());
+
+        assertThat(archive.drain().findings())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.detail()).contains(refused));
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("new");
+    }
+
+    @Test
     void noMarkWaitsForMoreThanAMinuteAndAPause() {
         markAll();
         long marked = archive.nowMicros;
@@ -334,6 +360,32 @@ class LargeManifestTest {
     }
 
     @Test
+    void aDamagedSectionThatTheLatestManifestSharesIsNotCalledReplaced() throws IOException {
+        log.fill(0, 1, 1);
+        String shared = store.names(manifests.piecesOf(manifests.read(number)).get(30)).getFirst();
+        store.flipBit(shared);
+
+        try (OldArchive old = oldArchive()) {
+            old.readAgain(true);
+            while (!old.isCurrent()) {
+                old.step(archive.nowMicros);
+            }
+            assertThat(old.view().orElseThrow().damage())
+                    .singleElement()
+                    .asString()
+                    .contains(shared);
+            assertThat(old.view().orElseThrow().notes()).noneMatch(note -> note.contains(shared));
+        }
+    }
+
+    private OldArchive oldArchive() {
+        return new OldArchive(
+                new Place("here", store.objects, archive.seal),
+                new OldEpoch("here", TestArchive.CLUSTER, archive.epochNumber),
+                1 << 20);
+    }
+
+    @Test
     void aPublicationGoesOnWhereItHasFailed() throws IOException {
         archive.upload(0, log.put(1, "new"), log.mark());
         store.failureRate = 0.05;
@@ -346,11 +398,7 @@ class LargeManifestTest {
     }
 
     private void checkLastFold(String text) throws IOException {
-        try (OldArchive old =
-                new OldArchive(
-                        new Place("here", store.objects, archive.seal),
-                        new OldEpoch("here", TestArchive.CLUSTER, archive.epochNumber),
-                        1 << 20)) {
+        try (OldArchive old = oldArchive()) {
             while (!old.isCurrent()) {
                 old.step(archive.nowMicros);
             }
