@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Gathers the metrics of this process for each scrape. Shards and MemDS answer between their other
@@ -101,7 +102,8 @@ public final class ProcessMetrics {
         List<Reading> totals = meter.totals();
         Map<TableId, TableDescriptor> tables = new TreeMap<>();
         Function<MemDs, List<TableDescriptor>> read =
-                shownTables(ledTables(told), totals.stream().map(Reading::resource).toList());
+                shownTables(
+                        ledTables(told, meter), totals.stream().map(Reading::resource).toList());
         nodes.stream()
                 .flatMap(node -> node.readMemDs(read).stream().flatMap(List::stream))
                 .forEach(table -> tables.put(table.id(), table));
@@ -113,13 +115,14 @@ public final class ProcessMetrics {
         HealthMetrics.addTo(all, told, watch);
     }
 
-    private static List<TableId> ledTables(List<NodeStatus> nodes) {
-        return nodes.stream()
-                .flatMap(node -> node.replicas().stream())
-                .filter(ReplicaStatus::leads)
-                .map(replica -> new TableId(replica.origin().tableId()))
-                .distinct()
-                .toList();
+    /** A table's counter of expired items stays when its leadership moves on. */
+    static List<TableId> ledTables(List<NodeStatus> nodes, ProcessMeter meter) {
+        Stream<TableId> led =
+                nodes.stream()
+                        .flatMap(node -> node.replicas().stream())
+                        .filter(ReplicaStatus::leads)
+                        .map(replica -> new TableId(replica.origin().tableId()));
+        return Stream.concat(led, meter.expiringTables().stream()).distinct().toList();
     }
 
     /** Selects the tables that this process leads or has served, and the oldest other ones. */

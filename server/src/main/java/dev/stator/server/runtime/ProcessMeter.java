@@ -116,4 +116,11 @@ public final class ProcessMeter {
             return expired.getOrDefault(table, 0L);
         }
     }
+
+    /** Returns the tables of which this process has deleted expired items. */
+    public List<TableId> expiringTables() {
+        synchronized (expired) {
+            return List.copyOf(expired.keySet());
+        }
+    }
 }

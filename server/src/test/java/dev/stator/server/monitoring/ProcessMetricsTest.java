@@ -19,6 +19,7 @@ import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.NodeId;
+import dev.stator.server.runtime.ProcessMeter;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,14 @@ class ProcessMetricsTest {
                         List.of()),
                 1,
                 List.of());
+    }
+
+    @Test
+    void aTableWithExpiredItemsStaysWhenItsLeadershipMovesOn() {
+        ProcessMeter meter = new ProcessMeter(List.of(), 1 << 20);
+        meter.itemExpired(new TableId(7));
+
+        assertThat(ProcessMetrics.ledTables(List.of(), meter)).containsExactly(new TableId(7));
     }
 
     @Test
