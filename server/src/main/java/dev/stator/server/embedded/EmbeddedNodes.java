@@ -150,7 +150,7 @@ final class EmbeddedNodes implements AutoCloseable {
      */
     void awaitLevel() throws InterruptedException {
         if (!levelRaised.await(RAISE_LEVEL_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn("feature level {} is not in force yet", FeatureLevel.HIGHEST);
+            LOG.warn("feature level {} is not confirmed yet", FeatureLevel.HIGHEST);
         }
     }
 

@@ -28,6 +28,7 @@ public final class GroupTable {
                                     .map(GroupTable::described)
                                     .collect(Collectors.joining(", "))));
         }
+        page.lastGroup().ifPresent(last -> lines.add("More follow: add --after " + last));
         return String.join(System.lineSeparator(), lines);
     }
 

@@ -272,6 +272,7 @@ class HealthTest {
                 Answers.groups(json("{'Groups':[" + group(2, "a", "OK") + "],'LastGroup':'2'}"));
         assertThat(page.groups()).hasSize(1);
         assertThat(page.lastGroup()).contains("2");
+        assertThat(GroupTable.of(page)).endsWith("add --after 2");
     }
 
     @Test
