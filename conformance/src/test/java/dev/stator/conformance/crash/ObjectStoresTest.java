@@ -3,6 +3,7 @@ package dev.stator.conformance.crash;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.storage.archive.objects.DamagedObjectException;
@@ -15,6 +16,7 @@ import dev.stator.storage.transfer.Bucket;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -119,7 +121,7 @@ class ObjectStoresTest {
         List<Callable<Boolean>> writers =
                 IntStream.range(0, 6)
                         .<Callable<Boolean>>mapToObj(
-                                i -> () -> store.create("m/1", new byte[] {(byte) i}))
+                                i -> () -> createUntilAnswered(store, "m/1", new byte[] {(byte) i}))
                         .toList();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<Boolean>> outcomes = threads.invokeAll(writers);
@@ -128,6 +130,14 @@ class ObjectStoresTest {
                 assertThat(outcomes.get(i).get()).isEqualTo(i == winner);
             }
         }
+    }
+
+    /** A busy SeaweedFS may answer a writer with status 500. The archiver then repeats its call. */
+    private static boolean createUntilAnswered(ObjectStore store, String name, byte[] bytes) {
+        return await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> store.create(name, bytes), _ -> true);
     }
 
     @ParameterizedTest
