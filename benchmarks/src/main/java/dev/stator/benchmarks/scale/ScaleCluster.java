@@ -287,11 +287,11 @@ final class ScaleCluster implements AutoCloseable {
     }
 
     /** A long step of the archivist outlasts its node's end, and holds on to its memory. */
-    void awaitThreadsOf(NodeId node) throws InterruptedException {
+    void awaitThreadsOf(NodeId node) throws IOException, InterruptedException {
         String prefix = new NodeList(0, members).find(node).orElseThrow().name() + "-";
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith(prefix)) {
-                thread.join(Duration.ofMinutes(1));
+            if (thread.getName().startsWith(prefix) && !thread.join(Duration.ofMinutes(1))) {
+                throw new IOException("the thread " + thread.getName() + " outlasts its node");
             }
         }
     }

@@ -103,7 +103,7 @@ public final class ProcessMetrics {
         Map<TableId, TableDescriptor> tables = new TreeMap<>();
         Function<MemDs, List<TableDescriptor>> read =
                 shownTables(
-                        ledTables(told, meter), totals.stream().map(Reading::resource).toList());
+                        ownTables(told, meter), totals.stream().map(Reading::resource).toList());
         nodes.stream()
                 .flatMap(node -> node.readMemDs(read).stream().flatMap(List::stream))
                 .forEach(table -> tables.put(table.id(), table));
@@ -115,8 +115,8 @@ public final class ProcessMetrics {
         HealthMetrics.addTo(all, told, watch);
     }
 
-    /** A table's counter of expired items stays when its leadership moves on. */
-    static List<TableId> ledTables(List<NodeStatus> nodes, ProcessMeter meter) {
+    /** Returns the tables that this process leads, or of which it has deleted expired items. */
+    static List<TableId> ownTables(List<NodeStatus> nodes, ProcessMeter meter) {
         Stream<TableId> led =
                 nodes.stream()
                         .flatMap(node -> node.replicas().stream())
@@ -127,10 +127,10 @@ public final class ProcessMetrics {
 
     /** Selects the tables that this process leads or has served, and the oldest other ones. */
     static Function<MemDs, List<TableDescriptor>> shownTables(
-            List<TableId> led, List<Resource> served) {
+            List<TableId> own, List<Resource> served) {
         return memDs -> {
             List<TableDescriptor> shown = new ArrayList<>(memDs.firstOutlines(OTHER_TABLES_MAX));
-            led.forEach(table -> memDs.outline(table).ifPresent(shown::add));
+            own.forEach(table -> memDs.outline(table).ifPresent(shown::add));
             served.forEach(
                     used -> memDs.outline(used.accountId(), used.table()).ifPresent(shown::add));
             return shown;

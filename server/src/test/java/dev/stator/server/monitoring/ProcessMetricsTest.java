@@ -44,7 +44,7 @@ class ProcessMetricsTest {
         ProcessMeter meter = new ProcessMeter(List.of(), 1 << 20);
         meter.itemExpired(new TableId(7));
 
-        assertThat(ProcessMetrics.ledTables(List.of(), meter)).containsExactly(new TableId(7));
+        assertThat(ProcessMetrics.ownTables(List.of(), meter)).containsExactly(new TableId(7));
     }
 
     @Test
