@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Programs of others that tests run. */
 public final class Installed {
-    private static final long COMMAND_SECONDS_MAX = 180;
+    /** Only ends what hangs: beside other tests, a minute of work in a browser takes five. */
+    private static final long COMMAND_SECONDS_MAX = 600;
 
     /** Set where they were installed for the tests, so that none is missing unnoticed. */
     private static final boolean ALL_REQUIRED =
@@ -101,7 +102,9 @@ public final class Installed {
                 process.destroyForcibly();
             }
             String output = Files.readString(log);
-            assertThat(ended).as("ends: " + command + "\n" + output).isTrue();
+            assertThat(ended)
+                    .as("%s ends in %d s%n%s", command.getLast(), COMMAND_SECONDS_MAX, output)
+                    .isTrue();
             return new Result(process.exitValue(), output);
         } finally {
             Files.delete(log);
