@@ -14,15 +14,11 @@ import java.util.function.Supplier;
 
 /** Supplies the alarms of a process with the faults of its nodes. One thread calls it. */
 public final class FaultWatch implements Supplier<List<Condition>> {
-
-    /** After a reading, one step goes without the nodes' state for each so many replicas. */
-    private static final int REPLICAS_PER_STEP = 20_000;
-
     private final HealthWatch health;
     private final Consumer<Scrape> others;
     private final MetricRecorder recorder;
+    private final ReadingPace pace = new ReadingPace();
     private long readStep = -1;
-    private int stepsToSkip;
     private List<Condition> ofMetrics = List.of();
 
     /**
@@ -37,8 +33,6 @@ public final class FaultWatch implements Supplier<List<Condition>> {
 
     @Override
     public List<Condition> get() {
-        // Reading the state of all replicas takes the time of the shards, so it is done once a
-        // step.
         long second = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         if (second / MetricHistory.FINEST_STEP_SECONDS != readStep) {
             readStep = second / MetricHistory.FINEST_STEP_SECONDS;
@@ -58,15 +52,12 @@ public final class FaultWatch implements Supplier<List<Condition>> {
 
     /** While a running node does not give its state, the last conditions still hold. */
     private void read(long second) {
-        if (stepsToSkip > 0) {
-            stepsToSkip--;
+        if (!pace.nextStep()) {
             recorder.record(List.of(), second);
             return;
         }
         List<NodeRuntime> running = health.nodes().stream().filter(NodeRuntime::isRunning).toList();
         List<NodeStatus> told = running.stream().flatMap(node -> node.status().stream()).toList();
-        stepsToSkip =
-                told.stream().mapToInt(node -> node.replicas().size()).sum() / REPLICAS_PER_STEP;
         if (told.size() == running.size()) {
             Scrape all = new Scrape();
             ProcessMetrics.addReplicas(all, told);
@@ -75,6 +66,7 @@ public final class FaultWatch implements Supplier<List<Condition>> {
             others.accept(all);
             ofMetrics = MetricAlarms.of(all);
         }
+        pace.read(told.stream().mapToInt(node -> node.replicas().size()).sum(), ofMetrics);
         recorder.record(told, second);
     }
 }
