@@ -68,8 +68,14 @@ record ArchiveHealth(Archive archive) {
         if (gaps > 0) {
             summary += "; gaps in the recovery windows: " + gaps;
         }
+        long without =
+                archive.tables().stream()
+                        .filter(table -> !table.table().isEmpty() && table.window().isEmpty())
+                        .count();
         if (archive.state() == ArchiveState.OPENING) {
             summary += "; the archive is not read yet";
+        } else if (without > 0) {
+            summary += "; tables without a recovery window yet: " + without;
         }
         return summary + LossTable.of(archive).summary() + copy() + newEpoch();
     }

@@ -141,7 +141,8 @@ class HealthTest {
         assertThat(health.forPeople())
                 .startsWith("healthy")
                 .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z")
-                .contains("gaps in the recovery windows: 1");
+                .contains("gaps in the recovery windows: 1")
+                .contains("tables without a recovery window yet: 1");
         assertThat(health.asJson()).contains(json("'ArchiveLagSeconds':30"));
     }
 
