@@ -277,6 +277,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC ${test.tuning} -Dstator.router.pauseMillis=${test.pauseMillis}</argLine>
+          <excludedEnvironmentVariables>MAVEN_DEBUG_OPTS</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedTags}</excludedGroups>
         </configuration>
@@ -307,6 +308,13 @@
   </build>
 
   <profiles>
+    <!-- What ./build gives to bin/ErrorProneAgent.java. -->
+    <profile>
+      <id>error-prone</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+      </dependencies>
+    </profile>
     <!-- Started by bin/mutate. -->
     <profile>
       <id>mutate</id>

@@ -125,9 +125,9 @@ class TidyTest {
         sources().stream()
                 .map(Path::getParent)
                 .distinct()
-                // Examples are projects of others, who need not know JSpecify. What packages the
-                // program is run from its source.
-                .filter(directory -> !directory.toString().matches(".*/(examples/.*|packaging)"))
+                // Examples are projects of others, who need not know JSpecify. What builds or
+                // packages the program is in no package.
+                .filter(it -> !it.toString().matches(".*/(examples/.*|packaging|bin)"))
                 .forEach(directory -> {
                     Path info = directory.resolve("package-info.java");
                     boolean main =
