@@ -9,11 +9,9 @@ import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
-import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.Comparator;
 import java.util.List;
@@ -39,9 +37,6 @@ final class BackupUpkeep {
 
     /** How long a backup shows as DELETED after an operator has accepted its loss. */
     private static final long GIVEN_UP_KEPT_MILLIS = TimeUnit.DAYS.toMillis(7);
-
-    /** How long a deleted table keeps its replicas for a base that its system backup needs. */
-    private static final long BASE_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private static final long JUDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -130,18 +125,12 @@ final class BackupUpkeep {
                         && (!records.isLoaded()
                                 || backupsOf(table)
                                         .filter(Backup::isCreating)
-                                        .anyMatch(backup ->
-                                                backup.type() == Backup.Type.USER
-                                                        || awaitsBase(backup, table))));
+                                        .anyMatch(this::needsReplicas)));
     }
 
-    private boolean awaitsBase(Backup backup, TableRecord table) {
-        ArchiveStatus status = archive.status().orElse(null);
-        return status != null
-                && archive.outage().isEmpty()
-                && Math.abs(context.wallMillis() - backup.createdMillis()) < BASE_WAIT_MILLIS
-                && table.table().partitions().stream()
-                        .anyMatch(partition -> status.wantsBase(new GroupId(partition.groupId())));
+    private boolean needsReplicas(Backup backup) {
+        Creation creation = creations.get(backup.key());
+        return backup.type() == Backup.Type.USER || creation == null || creation.awaitsBase();
     }
 
     private Stream<Backup> backupsOf(TableRecord table) {

@@ -10,6 +10,7 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,9 @@ final class Creation {
      */
     static final long LAST_MARKS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** How long a deleted table waits for a base while the queue of bases gets no shorter. */
+    private static final long BASE_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     /** Demands are spaced by this part of the time that the present step has taken. */
     private static final int DEMAND_SPACING = 4;
 
@@ -61,6 +65,8 @@ final class Creation {
     private long demandedNanos;
     private long expectsSinceNanos;
     private boolean wasTooLarge;
+    private int shortestQueue = Integer.MAX_VALUE;
+    private long shortenedNanos;
 
     Creation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
         this.context = context;
@@ -71,13 +77,14 @@ final class Creation {
         beganNanos = context.nowNanos();
         demandedNanos = beganNanos;
         expectsSinceNanos = beganNanos;
+        shortenedNanos = beganNanos;
     }
 
     Backup backup() {
         return backup;
     }
 
-    /** Asks for uploads, and notes outages. */
+    /** Asks for uploads, and notes outages and the progress of bases. */
     void tick() {
         long nowNanos = context.nowNanos();
         if (!isTableGone()) {
@@ -87,6 +94,15 @@ final class Creation {
                                     status.moments().givenUp().contains(backup.table().id()))
                             .isPresent();
         }
+        int queue =
+                archive.status()
+                        .filter(status -> backup.type() == Backup.Type.SYSTEM && wantsBase(status))
+                        .map(status -> status.wantedBases().size())
+                        .orElse(shortestQueue);
+        if (queue < shortestQueue) {
+            shortestQueue = queue;
+            shortenedNanos = nowNanos;
+        }
         if (!isTableGone() || archive.status().isEmpty() || archive.outage().isPresent()) {
             expectsSinceNanos = nowNanos;
         }
@@ -95,6 +111,22 @@ final class Creation {
             demandedNanos = nowNanos;
             archive.demand(backup.table().id());
         }
+    }
+
+    /**
+     * Returns whether the deleted table must keep its replicas. An archive that has not opened yet
+     * may still want a base of them.
+     */
+    boolean awaitsBase() {
+        return archive.outage().isEmpty()
+                && context.nowNanos() - shortenedNanos < BASE_WAIT_NANOS
+                && archive.status().map(this::wantsBase).orElse(true);
+    }
+
+    private boolean wantsBase(ArchiveStatus status) {
+        return context.tables().find(backup.table().id()).stream()
+                .flatMap(record -> record.table().partitions().stream())
+                .anyMatch(partition -> status.wantsBase(new GroupId(partition.groupId())));
     }
 
     private boolean isTableGone() {

@@ -40,10 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how auto-admin takes backups through their states, with a scripted archive. */
 class BackupAdminTest {
@@ -549,26 +552,69 @@ class BackupAdminTest {
         assertThat(now(backup)).matches(Backup::isAvailable).matches(whole -> !whole.isShort());
     }
 
+    /** The archive wants a base of the table, and of so many other groups. */
+    private void wantBases(int others) {
+        var table = world.store.table(ACCOUNT, SOURCE).orElseThrow().table();
+        long first = table.partitions().getFirst().groupId();
+        List<GroupId> groups =
+                LongStream.rangeClosed(0, others)
+                        .mapToObj(i -> new GroupId(first + 1_000 * i))
+                        .toList();
+        nodes.values().forEach(node -> node.wantedBases = groups);
+    }
+
+    private void deleteBeforeItsBase(int others) {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        wantBases(others);
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        assertThat(isKeptFor(10)).isTrue();
+    }
+
+    private boolean isKeptFor(int seconds) {
+        world.run(seconds * 1_000);
+        return world.store.table(ACCOUNT, SOURCE).isPresent();
+    }
+
     @Test
     void aDeletedTableKeepsItsReplicasForABaseWhileTheStoreWorks() {
-        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
-        leader().wantedBases =
-                List.of(
-                        new GroupId(
-                                world.store
-                                        .table(ACCOUNT, SOURCE)
-                                        .orElseThrow()
-                                        .table()
-                                        .partitions()
-                                        .getFirst()
-                                        .groupId()));
-        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
-        world.run(10_000);
-        assertThat(world.store.table(ACCOUNT, SOURCE)).isPresent();
-
+        deleteBeforeItsBase(0);
         leader().error = "connection refused";
-        world.run(5_000);
-        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
+        assertThat(isKeptFor(5)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-11, 11})
+    void aJumpOfTheClockEndsNoWaitForABase(int minutes) {
+        deleteBeforeItsBase(0);
+        world.wallAheadMillis = TimeUnit.MINUTES.toMillis(minutes);
+        assertThat(isKeptFor(10)).isTrue();
+        leader().wantedBases = List.of();
+        assertThat(isKeptFor(5)).isFalse();
+    }
+
+    @Test
+    void aNewLeaderWaitsUntilTheArchiveSaysWhetherItWantsABase() {
+        deleteBeforeItsBase(0);
+        isStoreDown = true;
+        changeLeader();
+        assertThat(isKeptFor(10)).isTrue();
+        isStoreDown = false;
+        assertThat(isKeptFor(10)).isTrue();
+        leader().wantedBases = List.of();
+        assertThat(isKeptFor(5)).isFalse();
+    }
+
+    @Test
+    void theWaitForABaseEndsTenMinutesAfterTheQueueWasShortest() {
+        deleteBeforeItsBase(2);
+        assertThat(isKeptFor(60)).isTrue();
+        wantBases(1);
+        assertThat(isKeptFor(60)).isTrue();
+        wantBases(3);
+        assertThat(isKeptFor(60)).isTrue();
+        wantBases(2);
+        assertThat(isKeptFor(470)).isTrue();
+        assertThat(isKeptFor(20)).isFalse();
     }
 
     @Test
