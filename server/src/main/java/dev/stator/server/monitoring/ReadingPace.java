@@ -16,11 +16,16 @@ final class ReadingPace {
     /** After a reading, one step is skipped for each so many replicas. */
     private static final int REPLICAS_PER_STEP = 20_000;
 
-    private record Cause(AlarmKind kind, String subject) {}
+    private record Cause(AlarmKind kind, String subject) {
+        /** Returns for how many steps it must last to raise its alarm. */
+        long steps() {
+            return Math.ceilDiv(kind.holdSeconds(), MetricHistory.FINEST_STEP_SECONDS);
+        }
+    }
 
     private Set<Cause> causes = Set.of();
     private long stepsToConfirm;
-    private int stepsToSkip;
+    private long stepsToSkip;
 
     /** Begins a step, and returns whether it has a reading. */
     boolean nextStep() {
@@ -38,14 +43,18 @@ final class ReadingPace {
                 conditions.stream()
                         .map(each -> new Cause(each.kind(), each.subject()))
                         .collect(Collectors.toSet());
-        long holdSeconds =
+        long stepsOfNew =
                 causes.stream()
                         .filter(cause -> !before.contains(cause))
-                        .mapToLong(cause -> cause.kind.holdSeconds())
+                        .mapToLong(Cause::steps)
                         .max()
                         .orElse(0);
-        long steps = Math.ceilDiv(holdSeconds, MetricHistory.FINEST_STEP_SECONDS);
-        stepsToConfirm = causes.isEmpty() ? 0 : Math.max(stepsToConfirm, steps);
-        stepsToSkip = replicas / REPLICAS_PER_STEP;
+        stepsToConfirm = causes.isEmpty() ? 0 : Math.max(stepsToConfirm, stepsOfNew);
+        // Another alarm may have hidden a cause, whose time then begins anew.
+        stepsToSkip =
+                causes.stream()
+                        .mapToLong(cause -> cause.steps() - 1)
+                        .filter(steps -> steps >= 0)
+                        .reduce(replicas / REPLICAS_PER_STEP, Math::min);
     }
 }

@@ -43,10 +43,10 @@ class ReadingPaceTest {
     }
 
     @Test
-    void aConditionThatLastsRaisesItsAlarmAndStepsAreSkippedAgain() {
+    void aConditionThatLastsRaisesItsAlarmAndIsReadOnceInItsTime() {
         watch(150_000, 230, _ -> true);
         assertThat(announcements).startsWith(60);
-        assertThat(readings).containsExactly(0, 10, 20, 30, 40, 50, 60, 140, 220);
+        assertThat(readings).containsExactly(0, 10, 20, 30, 40, 50, 60, 120, 180);
     }
 
     @Test
