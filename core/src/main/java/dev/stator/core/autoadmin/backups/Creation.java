@@ -43,6 +43,9 @@ final class Creation {
     /** How long a deleted table waits for a base while the queue of bases gets no shorter. */
     private static final long BASE_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** An outage ends that wait only after this time, since the next attempt may succeed. */
+    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /** Demands are spaced by this part of the time that the present step has taken. */
     private static final int DEMAND_SPACING = 4;
 
@@ -67,6 +70,7 @@ final class Creation {
     private boolean wasTooLarge;
     private int shortestQueue = Integer.MAX_VALUE;
     private long shortenedNanos;
+    private long workedNanos;
 
     Creation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
         this.context = context;
@@ -78,6 +82,7 @@ final class Creation {
         demandedNanos = beganNanos;
         expectsSinceNanos = beganNanos;
         shortenedNanos = beganNanos;
+        workedNanos = beganNanos;
     }
 
     Backup backup() {
@@ -103,7 +108,9 @@ final class Creation {
             shortestQueue = queue;
             shortenedNanos = nowNanos;
         }
-        if (!isTableGone() || archive.status().isEmpty() || archive.outage().isPresent()) {
+        boolean isOut = archive.outage().isPresent();
+        workedNanos = isOut ? workedNanos : nowNanos;
+        if (!isTableGone() || archive.status().isEmpty() || isOut) {
             expectsSinceNanos = nowNanos;
         }
         if (nowNanos - demandedNanos
@@ -118,9 +125,19 @@ final class Creation {
      * may still want a base of them.
      */
     boolean awaitsBase() {
-        return archive.outage().isEmpty()
+        return context.nowNanos() - workedNanos < OUTAGE_NANOS
                 && context.nowNanos() - shortenedNanos < BASE_WAIT_NANOS
-                && archive.status().map(this::wantsBase).orElse(true);
+                && archive.status()
+                        .map(status -> wantsBase(status) || lacksTable(status))
+                        .orElse(true);
+    }
+
+    /** The wanted bases are not known yet after a takeover, or of a table that is new to it. */
+    private boolean lacksTable(ArchiveStatus status) {
+        TableId table = backup.table().id();
+        return status.windowOf(table).isEmpty()
+                && status.moments().reachOf(table).demand() < demand
+                && !status.moments().givenUp().contains(table);
     }
 
     private boolean wantsBase(ArchiveStatus status) {

@@ -579,7 +579,12 @@ class BackupAdminTest {
     void aDeletedTableKeepsItsReplicasForABaseWhileTheStoreWorks() {
         deleteBeforeItsBase(0);
         leader().error = "connection refused";
-        assertThat(isKeptFor(5)).isFalse();
+        assertThat(isKeptFor(25)).isTrue();
+        leader().error = "";
+        assertThat(isKeptFor(5)).isTrue();
+        leader().error = "connection refused";
+        assertThat(isKeptFor(25)).isTrue();
+        assertThat(isKeptFor(10)).isFalse();
     }
 
     @ParameterizedTest
@@ -589,18 +594,20 @@ class BackupAdminTest {
         world.wallAheadMillis = TimeUnit.MINUTES.toMillis(minutes);
         assertThat(isKeptFor(10)).isTrue();
         leader().wantedBases = List.of();
+        windows = List.of(new Window(source, 0, 1, List.of()));
         assertThat(isKeptFor(5)).isFalse();
     }
 
     @Test
-    void aNewLeaderWaitsUntilTheArchiveSaysWhetherItWantsABase() {
+    void aNewLeaderWaitsUntilTheArchiveHasTheTable() {
         deleteBeforeItsBase(0);
         isStoreDown = true;
         changeLeader();
         assertThat(isKeptFor(10)).isTrue();
         isStoreDown = false;
-        assertThat(isKeptFor(10)).isTrue();
         leader().wantedBases = List.of();
+        assertThat(isKeptFor(10)).as("before the archive knows what it wants").isTrue();
+        reaches.put(source, new Reach(leader().demand, 0));
         assertThat(isKeptFor(5)).isFalse();
     }
 
