@@ -206,6 +206,8 @@ class ArchiveAdminTest {
                 .extracting(ArchiveAssignment.Table::retentionMillis)
                 .containsExactly(TimeUnit.DAYS.toMillis(35), TimeUnit.DAYS.toMillis(7));
 
+        store.epoch = claim().epoch();
+        store.windows = List.of(new ArchiveStatus.Window(id, 0, 1, List.of()));
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, "kept"));
         world.run(8_000);
         world.lead(NODE_B);
