@@ -85,7 +85,8 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Much code runs for a short time: compiling it well would take more of the processors than the tests do. -->
-    <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
+    <!-- With room for classes and code, loading them causes no full collection, which stops the servers inside of tests. -->
+    <test.tuning>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m</test.tuning>
     <!-- The whole ./build runs the tests that only compute in Maven processes of their own. -->
     <computing.skip>false</computing.skip>
     <!-- The files that Error Prone leaves out. A quick build names more. -->

@@ -11,14 +11,16 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Arrows point down only, packages form no cycles, and the core is pure. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
     private static final String[] PURE = {
         "dev.stator.model..", "dev.stator.replication..", "dev.stator.core.."
     };
 
-    private final JavaClasses classes = MainClasses.ALL;
+    private final JavaClasses classes = MainClasses.all();
 
     @Test
     void modulesDependOnLowerModulesOnly() {

@@ -93,7 +93,7 @@ class ClassCyclesTest {
     /** Returns, for each package, which of its classes each of its classes uses. */
     private static Map<String, Map<String, Set<String>>> usesByPackage() {
         Map<String, Map<String, Set<String>>> packages = new TreeMap<>();
-        for (JavaClass user : MainClasses.ALL) {
+        for (JavaClass user : MainClasses.all()) {
             Set<String> used =
                     packages.computeIfAbsent(user.getPackageName(), _ -> new TreeMap<>())
                             .computeIfAbsent(topLevelName(user), _ -> new TreeSet<>());

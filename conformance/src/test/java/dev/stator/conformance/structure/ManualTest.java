@@ -103,7 +103,7 @@ class ManualTest {
                         .split("\n## ", 2)[0];
         assertThat(found(CODED, String.join("\n", found(FIRST_CELL, section))))
                 .containsExactlyInAnyOrderElementsOf(
-                        MainClasses.ALL.stream()
+                        MainClasses.all().stream()
                                 .flatMap(type -> type.getMethods().stream())
                                 .filter(method ->
                                         method.isAnnotatedWith(
