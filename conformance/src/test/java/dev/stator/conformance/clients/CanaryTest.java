@@ -75,8 +75,8 @@ class CanaryTest {
                 .execute(arguments);
     }
 
-    private int canary(String endpoints) {
-        return run("canary", "--endpoint", endpoints, "--table=kept", "--rounds=1", "--json");
+    private int canary(String endpoints, String table) {
+        return run("canary", "--endpoint", endpoints, "--table", table, "--rounds=1", "--json");
     }
 
     private Json printed() {
@@ -91,7 +91,7 @@ class CanaryTest {
 
     @Test
     void everyOperationPassesAndAClosedPortFailsAll() throws IOException {
-        assertThat(canary(closedUrl() + "," + url)).as(err.toString(UTF_8)).isEqualTo(1);
+        assertThat(canary(closedUrl() + "," + url, "kept")).as(err.toString(UTF_8)).isEqualTo(1);
         List<Json> endpoints = printed().member("Endpoints").list();
         for (Call call : Call.values()) {
             Json closed = endpoints.get(0).member("Operations").member(call.operation());
@@ -112,7 +112,7 @@ class CanaryTest {
                         falsified.contains(operation)
                                 ? "{}"
                                 : answer.replace("\"N\":\"2\"", "\"N\":\"1\""))) {
-            assertThat(canary(liar.url())).isEqualTo(1);
+            assertThat(canary(liar.url(), "falsified")).isEqualTo(1);
         }
         Json endpoint = printed().member("Endpoints").list().getFirst();
         assertThat(endpoint.member("WrongAnswers").text()).isEqualTo("5");
