@@ -288,6 +288,11 @@ public final class ArchiveAdmin {
         return control.map(present -> present.demands().want(table)).orElse(0L);
     }
 
+    /** Returns whether a base that was ordered before that time has neither come nor failed. */
+    public boolean awaitsBaseOrderedBefore(long nanos) {
+        return control.filter(present -> present.bases().hasOrderBefore(nanos)).isPresent();
+    }
+
     /** Returns why the object store takes no changes at present. */
     public Optional<String> outage() {
         return control.flatMap(ArchiveControl::outage);

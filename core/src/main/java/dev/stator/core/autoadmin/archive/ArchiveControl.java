@@ -98,6 +98,10 @@ final class ArchiveControl {
         return tables;
     }
 
+    BaseOrders bases() {
+        return bases;
+    }
+
     Demands demands() {
         return demands;
     }

@@ -131,6 +131,10 @@ final class BaseOrders {
                 .anyMatch(member -> member.node().equals(node));
     }
 
+    boolean hasOrderBefore(long nanos) {
+        return orders.values().stream().anyMatch(order -> order.orderedNanos - nanos < 0);
+    }
+
     /** Forgets all orders, because their epoch was left. */
     void clear() {
         orders.clear();

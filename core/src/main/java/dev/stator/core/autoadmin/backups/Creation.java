@@ -10,7 +10,6 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.TableId;
-import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -40,12 +39,6 @@ final class Creation {
      */
     static final long LAST_MARKS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** How long a deleted table waits for a base while the queue of bases gets no shorter. */
-    private static final long BASE_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
-
-    /** An outage ends that wait only after this time, since the next attempt may succeed. */
-    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     /** Demands are spaced by this part of the time that the present step has taken. */
     private static final int DEMAND_SPACING = 4;
 
@@ -64,13 +57,11 @@ final class Creation {
     /** The first demand after the record was written or read. */
     private final long demand;
 
+    private final BaseWait baseWait;
     private final long beganNanos;
     private long demandedNanos;
     private long expectsSinceNanos;
     private boolean wasTooLarge;
-    private int shortestQueue = Integer.MAX_VALUE;
-    private long shortenedNanos;
-    private long workedNanos;
 
     Creation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
         this.context = context;
@@ -81,8 +72,7 @@ final class Creation {
         beganNanos = context.nowNanos();
         demandedNanos = beganNanos;
         expectsSinceNanos = beganNanos;
-        shortenedNanos = beganNanos;
-        workedNanos = beganNanos;
+        baseWait = new BaseWait(context, archive, backup.table().id(), demand);
     }
 
     Backup backup() {
@@ -99,17 +89,10 @@ final class Creation {
                                     status.moments().givenUp().contains(backup.table().id()))
                             .isPresent();
         }
-        int queue =
-                archive.status()
-                        .filter(status -> backup.type() == Backup.Type.SYSTEM && wantsBase(status))
-                        .map(status -> status.wantedBases().size())
-                        .orElse(shortestQueue);
-        if (queue < shortestQueue) {
-            shortestQueue = queue;
-            shortenedNanos = nowNanos;
-        }
         boolean isOut = archive.outage().isPresent();
-        workedNanos = isOut ? workedNanos : nowNanos;
+        if (backup.type() == Backup.Type.SYSTEM) {
+            baseWait.tick(isOut);
+        }
         if (!isTableGone() || archive.status().isEmpty() || isOut) {
             expectsSinceNanos = nowNanos;
         }
@@ -120,30 +103,9 @@ final class Creation {
         }
     }
 
-    /**
-     * Returns whether the deleted table must keep its replicas. An archive that has not opened yet
-     * may still want a base of them.
-     */
+    /** Returns whether the deleted table must keep its replicas. */
     boolean awaitsBase() {
-        return context.nowNanos() - workedNanos < OUTAGE_NANOS
-                && context.nowNanos() - shortenedNanos < BASE_WAIT_NANOS
-                && archive.status()
-                        .map(status -> wantsBase(status) || lacksTable(status))
-                        .orElse(true);
-    }
-
-    /** The wanted bases are not known yet after a takeover, or of a table that is new to it. */
-    private boolean lacksTable(ArchiveStatus status) {
-        TableId table = backup.table().id();
-        return status.windowOf(table).isEmpty()
-                && status.moments().reachOf(table).demand() < demand
-                && !status.moments().givenUp().contains(table);
-    }
-
-    private boolean wantsBase(ArchiveStatus status) {
-        return context.tables().find(backup.table().id()).stream()
-                .flatMap(record -> record.table().partitions().stream())
-                .anyMatch(partition -> status.wantsBase(new GroupId(partition.groupId())));
+        return baseWait.lasts();
     }
 
     private boolean isTableGone() {

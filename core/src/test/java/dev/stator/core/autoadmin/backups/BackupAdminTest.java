@@ -552,20 +552,23 @@ class BackupAdminTest {
         assertThat(now(backup)).matches(Backup::isAvailable).matches(whole -> !whole.isShort());
     }
 
-    /** The archive wants a base of the table, and of so many other groups. */
-    private void wantBases(int others) {
+    /** The archive wants bases of so many of the table's groups, and of so many others. */
+    private void wantBases(int own, int others) {
         var table = world.store.table(ACCOUNT, SOURCE).orElseThrow().table();
-        long first = table.partitions().getFirst().groupId();
         List<GroupId> groups =
-                LongStream.rangeClosed(0, others)
-                        .mapToObj(i -> new GroupId(first + 1_000 * i))
+                LongStream.concat(
+                                table.partitions().subList(0, own).stream()
+                                        .mapToLong(partition -> partition.groupId()),
+                                LongStream.range(1_000, 1_000 + others))
+                        .sorted()
+                        .mapToObj(GroupId::new)
                         .toList();
         nodes.values().forEach(node -> node.wantedBases = groups);
     }
 
     private void deleteBeforeItsBase(int others) {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
-        wantBases(others);
+        wantBases(2, others);
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
         assertThat(isKeptFor(10)).isTrue();
     }
@@ -615,13 +618,40 @@ class BackupAdminTest {
     void theWaitForABaseEndsTenMinutesAfterTheQueueWasShortest() {
         deleteBeforeItsBase(2);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(1);
+        wantBases(2, 1);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(3);
+        wantBases(3, 3);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(2);
+        wantBases(2, 2);
         assertThat(isKeptFor(470)).isTrue();
         assertThat(isKeptFor(20)).isFalse();
+    }
+
+    @Test
+    void aBaseOfTheDeletedTableIsProgressWhileTheQueueGrows() {
+        deleteBeforeItsBase(0);
+        assertThat(isKeptFor(60)).isTrue();
+        wantBases(1, 5);
+        assertThat(isKeptFor(590)).isTrue();
+        assertThat(isKeptFor(20)).isFalse();
+    }
+
+    @Test
+    void aBaseThatIsUnderWayHasAnHour() {
+        deleteBeforeItsBase(0);
+        nodes.values().forEach(node -> node.basesUnderWay = node.wantedBases);
+        assertThat(isKeptFor(3_580)).isTrue();
+        assertThat(isKeptFor(20)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLongBaseThatComesRenewsTheWait(int left) {
+        deleteBeforeItsBase(0);
+        nodes.values().forEach(node -> node.basesUnderWay = List.of(node.wantedBases.getLast()));
+        assertThat(isKeptFor(660)).isTrue();
+        wantBases(left, 0);
+        assertThat(isKeptFor(60)).isTrue();
     }
 
     @Test

@@ -32,6 +32,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
     public List<GroupId> wantedBases = List.of();
+    public List<GroupId> basesUnderWay = List.of();
     public long demand;
     public List<TableId> demanded = List.of();
     Optional<JobWorker.Found> found = Optional.empty();
@@ -51,7 +52,8 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
 
     @Override
     public ArchiveReport report() {
-        return ArchiveReport.NONE;
+        return new ArchiveReport(
+                List.of(), 0, basesUnderWay, ArchiveReport.Spool.EMPTY, ArchiveReport.Doubts.NONE);
     }
 
     @Override
