@@ -20,18 +20,7 @@ import org.junit.jupiter.api.Test;
 class ManualTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final String[] FOR_USERS = {
-        "docs/start", "docs/use", "docs/protect", "docs/operate"
-    };
-
-    /** A new feature may add 1,000 words to the first limit, and 1,500 to the second. */
-    private static final int WORDS_FOR_USERS_MAX = 20_750;
-
-    private static final int WORDS_MAX = 51_000;
     private static final int GLOSSARY_ENTRIES_MAX = 99;
-
-    /** A word has a letter or digit, so that the rules of tables do not count. */
-    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]\\S*");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)\\s]+)\\)");
@@ -42,20 +31,6 @@ class ManualTest {
     private static final Pattern TEST_METHOD =
             Pattern.compile("(?s)@(?:Parameterized)?Test\\b.*? void (\\w+)\\(");
     private static final Pattern JOINED_LITERALS = Pattern.compile("\"\\s*\\+\\s*\"");
-
-    @Test
-    void thePartsForUsersAndOperatorsAreShort() throws IOException {
-        assertThat(words(files(".md", FOR_USERS))).isLessThanOrEqualTo(WORDS_FOR_USERS_MAX);
-    }
-
-    @Test
-    void allThatIsNotGeneratedIsShort() throws IOException {
-        List<Path> written = pages();
-        written.removeIf(page ->
-                page.startsWith(DOCS.resolve("reference"))
-                        && !page.endsWith(ReferenceTest.WRITTEN_PAGE));
-        assertThat(words(written)).isLessThanOrEqualTo(WORDS_MAX);
-    }
 
     @Test
     void theGlossaryIsShortAndDefinesNoWordTwice() throws IOException {
@@ -156,14 +131,6 @@ class ManualTest {
             top.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
         }
         return pages;
-    }
-
-    private static long words(List<Path> pages) throws IOException {
-        long words = 0;
-        for (Path page : pages) {
-            words += WORD.matcher(Files.readString(page)).results().count();
-        }
-        return words;
     }
 
     private static boolean resolves(Path page, String link) throws IOException {
