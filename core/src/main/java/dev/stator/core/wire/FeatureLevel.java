@@ -32,9 +32,10 @@ import java.util.Optional;
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
+ * 11  queues as failure destinations
  * </pre>
  *
- * <p>Only levels 1, 8 and 9 have been released below the highest. The level rises by one with each
+ * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with each
  * release that writes or sends something new.
  */
 public final class FeatureLevel {
@@ -196,14 +197,17 @@ public final class FeatureLevel {
     /** Auto-admin lists the partitions of one table. */
     public static final int PARTITIONS_OF_TABLE = 10;
 
-    /** The highest level that this version knows. */
-    public static final int HIGHEST = 10;
-
     /**
      * Each account has its own quota of jobs, and the list of jobs counts attempts without
      * progress. The checkpoint of an import has a checksum.
      */
     public static final int JOB_BOUNDS = 10;
+
+    /** The failure destination of a mapping can be a queue. */
+    public static final int FAILURE_QUEUES = 11;
+
+    /** The highest level that this version knows. */
+    public static final int HIGHEST = 11;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
