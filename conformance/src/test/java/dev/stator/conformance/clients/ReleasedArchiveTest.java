@@ -14,13 +14,15 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 import software.amazon.awssdk.services.dynamodb.model.BackupSummary;
 
 /**
- * The archive of the release a3c292c0 stays readable, with its data directory and without. It has
- * the items of {@link ReleasedDirectoryTest}, and this history:
+ * The archive of each release stays readable, with its data directory and without. It has the items
+ * of {@link ReleasedDirectoryTest}, and this history:
  *
  * <pre>
  * released   items 0-9 and 50, backup "first", 50 is deleted, 10-19 in a transaction
@@ -32,8 +34,12 @@ import software.amazon.awssdk.services.dynamodb.model.BackupSummary;
  * The writer's clock was 400 days behind. So every period of retention is over, and the tests do
  * not depend on the day on which they run.
  */
+@ParameterizedClass(name = "{1}")
+@CsvSource({
+    "9, a3c292c0, 2025-11-24T04:38:26.196Z, 2025-11-24T04:38:50.256Z",
+    "10, 1ba1ada7, 2025-11-26T15:17:51.100Z, 2025-11-26T15:18:23.436Z"
+})
 class ReleasedArchiveTest {
-    private static final String BEFORE_DELETION = "2025-11-24T04:38:26.196Z";
     private static final Map<String, List<Integer>> BACKUPS =
             Map.of(
                     "first",
@@ -45,16 +51,28 @@ class ReleasedArchiveTest {
 
     private final Path directory;
     private final Path archive;
+    private final String releasedData;
+    private final String beforeDeletion;
+    private final String latestRestorable;
 
-    ReleasedArchiveTest(@TempDir Path directory) throws IOException {
+    ReleasedArchiveTest(
+            int level,
+            String commit,
+            String beforeDeletion,
+            String latestRestorable,
+            @TempDir Path directory)
+            throws IOException {
         this.directory = directory;
+        this.beforeDeletion = beforeDeletion;
+        this.latestRestorable = latestRestorable;
+        releasedData = "/released/format-%d-%s.zip".formatted(level, commit);
         archive = directory.resolve("archive");
-        ReleasedDirectoryTest.unpack("/released/archive-a3c292c0.zip", archive);
+        ReleasedDirectoryTest.unpack("/released/archive-" + commit + ".zip", archive);
     }
 
     @Test
     void itsClusterGoesOnWithItAndRestoresOldAndNewBackups() throws Exception {
-        ReleasedDirectoryTest.unpack("/released/format-9-a3c292c0.zip", directory.resolve("data"));
+        ReleasedDirectoryTest.unpack(releasedData, directory.resolve("data"));
         try (Stator stator = start();
                 DynamoDbClient client = stator.client()) {
             assertHas(client, "released", below(40));
@@ -80,7 +98,7 @@ class ReleasedArchiveTest {
                         "backup kept",
                         "backup second",
                         "The archive is intact",
-                        "2025-11-24T04:38:50.256Z");
+                        latestRestorable);
         assertThat(DisasterTest.verify(0, archive, "--backup=deleted$DeletedTableBackup"))
                 .contains("intact", " 8 items");
     }
@@ -103,7 +121,7 @@ class ReleasedArchiveTest {
                     "restore-cluster",
                     "--from=" + archive,
                     "--table=deleted",
-                    "--to=" + BEFORE_DELETION);
+                    "--to=" + beforeDeletion);
             assertHas(client, "deleted", below(8));
             DisasterTest.admin(stator, 0, "health", "--wait=60");
         }

@@ -3,11 +3,14 @@ package dev.stator.conformance.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,9 +30,11 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
+import software.amazon.awssdk.services.dynamodb.model.Shard;
 import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
 import software.amazon.awssdk.services.dynamodb.model.Tag;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Data directories of released versions open whole. There is an archive for each feature level. All
@@ -38,11 +43,20 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
  */
 class ReleasedDirectoryTest {
     private static final String SHARD_SECONDS = "stator.changeLog.shardSeconds";
+    private static final String RETENTION_SECONDS = "stator.changeLog.retentionSeconds";
+    private static final String CENTURY_SECONDS = Long.toString(TimeUnit.DAYS.toSeconds(36_500));
     private static final String TABLE = "released";
     private static final int ITEMS = 40;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Written by the released commit 1df0cc7d. Its table has a time to live and a tag, too. */
     private static final String RELEASED_EIGHT = "format-8-1df0cc7d";
+
+    /**
+     * Written by the released commit 1ba1ada7, with the history of {@link ReleasedArchiveTest}. A
+     * mapping has delivered the items below 30 to the function "notify", which refused the others.
+     */
+    private static final String RELEASED_TEN = "format-10-1ba1ada7";
 
     @ParameterizedTest
     @ValueSource(
@@ -56,7 +70,8 @@ class ReleasedDirectoryTest {
                 "format-7",
                 "format-8",
                 RELEASED_EIGHT,
-                "format-9-a3c292c0"
+                "format-9-a3c292c0",
+                RELEASED_TEN
             })
     void everyItemIsThere(String format, @TempDir Path directory) throws Exception {
         unpack("/released/" + format + ".zip", directory);
@@ -81,10 +96,9 @@ class ReleasedDirectoryTest {
     @Test
     void aConsumerGoesOnFromItsCheckpoint(@TempDir Path directory) throws Exception {
         unpack("/released/" + RELEASED_EIGHT + ".zip", directory);
-        String century = Long.toString(TimeUnit.DAYS.toSeconds(36_500));
         // The records are older than a day, and so is the shard, which would end at once.
-        System.setProperty(SHARD_SECONDS, century);
-        try (Stator stator = Stator.start(directory, "stator.changeLog.retentionSeconds", century);
+        System.setProperty(SHARD_SECONDS, CENTURY_SECONDS);
+        try (Stator stator = Stator.start(directory, RETENTION_SECONDS, CENTURY_SECONDS);
                 DynamoDbClient client = stator.client();
                 DynamoDbStreamsClient streams = stator.streams()) {
             assertThat(
@@ -121,6 +135,78 @@ class ReleasedDirectoryTest {
         } finally {
             System.clearProperty(SHARD_SECONDS);
         }
+    }
+
+    @Test
+    void theStreamHasItsRecordsAndTheTriggerGoesOnFromItsCheckpoint(@TempDir Path directory)
+            throws Exception {
+        unpack("/released/" + RELEASED_TEN + ".zip", directory);
+        System.setProperty(SHARD_SECONDS, CENTURY_SECONDS);
+        System.setProperty(RETENTION_SECONDS, CENTURY_SECONDS);
+        try (Receiver receiver = new Receiver();
+                Stator stator = Stator.start(directory, settingsWith(receiver, directory));
+                DynamoDbClient client = stator.client();
+                DynamoDbStreamsClient streams = stator.streams()) {
+            String arn = client.describeTable(it -> it.tableName(TABLE)).table().latestStreamArn();
+            List<String> changes = new ArrayList<>(List.of("INSERT 50", "REMOVE 50"));
+            IntStream.range(0, ITEMS).forEach(i -> changes.add("INSERT " + i));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(changesIn(streams, arn))
+                                    .containsExactlyInAnyOrderElementsOf(changes));
+
+            JsonNode mappings = new MappingCalls(stator.endpoint()).list();
+            assertThat(mappings.size()).isOne();
+            assertThat(mappings.get(0).toString())
+                    .contains(
+                            arn,
+                            ":function:notify",
+                            "\"State\":\"Enabled\"",
+                            "\"BatchSize\":7",
+                            "\"MaximumRetryAttempts\":5",
+                            "\"BisectBatchOnFunctionError\":true");
+            assertThat(mappings.at("/0/FilterCriteria/Filters/0/Pattern").asString())
+                    .isEqualTo("{\"eventName\":[\"INSERT\"]}");
+
+            client.putItem(put -> put.tableName(TABLE).item(item(ITEMS)));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(receiver.recordsOf("notify"))
+                                    .map(record ->
+                                            Integer.valueOf(
+                                                    record.at("/dynamodb/NewImage/s/N").asString()))
+                                    .hasSameElementsAs(
+                                            IntStream.rangeClosed(30, ITEMS).boxed().toList()));
+        } finally {
+            System.clearProperty(SHARD_SECONDS);
+            System.clearProperty(RETENTION_SECONDS);
+        }
+    }
+
+    private static Settings settingsWith(Receiver receiver, Path directory) {
+        String functions =
+                "functions:\n" + receiver.serve("notify", "", call -> call.answer(200, ""));
+        return ConfigFile.parse(functions, directory.resolve("stator.yaml"))
+                .embedded(Settings.NONE)
+                .settings();
+    }
+
+    /** Returns the event and the sort key of each record. */
+    private static List<String> changesIn(DynamoDbStreamsClient streams, String arn) {
+        List<String> changes = new ArrayList<>();
+        for (Shard shard :
+                streams.describeStream(it -> it.streamArn(arn)).streamDescription().shards()) {
+            String iterator =
+                    streams.getShardIterator(it ->
+                                    it.streamArn(arn)
+                                            .shardId(shard.shardId())
+                                            .shardIteratorType(ShardIteratorType.TRIM_HORIZON))
+                            .shardIterator();
+            for (var record : streams.getRecords(it -> it.shardIterator(iterator)).records()) {
+                changes.add(record.eventName() + " " + value(record.dynamodb().keys(), "s").n());
+            }
+        }
+        return changes;
     }
 
     static void unpack(String archive, Path directory) throws IOException {

@@ -82,6 +82,21 @@ class ReleasedMessagesTest {
         }
     }
 
+    @Test
+    void theFourthReleaseDecodesExactlyTheMessagesUpToLevelTen() throws Exception {
+        URL[] jar = {ReleasedMessagesTest.class.getResource("/released/1ba1ada7.jar")};
+        try (var fourth = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+            Method decode =
+                    fourth.loadClass(MessageCodec.class.getName())
+                            .getMethod("decode", byte[].class);
+            for (Example example : examples()) {
+                assertThat(decodes(decode, example.bytes()))
+                        .as(example.text())
+                        .isEqualTo(example.level() <= 10);
+            }
+        }
+    }
+
     private static boolean decodes(Method decode, byte[] bytes) throws IllegalAccessException {
         try {
             decode.invoke(null, (Object) bytes);

@@ -48,7 +48,8 @@ class FeatureLevelTest {
                     "DescribeDiagnostics AdminResponse.Diagnostics ForwardedRead ForwardedWrite AdminResponse.Answered"
                             + " CredentialsDigest RecordsWanted RecordsFound AskNeed NeedTold DescribeAccess AdminResponse.Access"
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
-                            + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics");
+                            + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
+                    "");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
@@ -92,7 +93,7 @@ class FeatureLevelTest {
         }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {
-                if (text.contains("." + kind + "(")) {
+                if (!kind.isEmpty() && text.contains("." + kind + "(")) {
                     return level;
                 }
             }

@@ -1,0 +1,45 @@
+package dev.stator.conformance.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import tools.jackson.databind.JsonNode;
+
+/** Calls Lambda's API of event source mappings, on a server that accepts any key. */
+public record MappingCalls(URI endpoint) {
+    private static final String ANY_KEY =
+            "AWS4-HMAC-SHA256 Credential=any/20300101/us-east-1/lambda/aws4_request, SignedHeaders=host, Signature=0";
+
+    /** Creates a mapping that begins with the stream's oldest record. */
+    public void create(String streamArn, String function) throws IOException, InterruptedException {
+        String body =
+                """
+                {"EventSourceArn": "%s", "FunctionName": "%s", "StartingPosition": "TRIM_HORIZON"}
+                """
+                        .formatted(streamArn, function);
+        send(HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString(body)), 202);
+    }
+
+    /** Returns the array of all mappings. */
+    public JsonNode list() throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(), 200).required("EventSourceMappings");
+    }
+
+    private JsonNode send(HttpRequest.Builder request, int status)
+            throws IOException, InterruptedException {
+        request.uri(endpoint.resolve("/2015-03-31/event-source-mappings"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("X-Amz-Date", "20300101T000000Z")
+                .header("Authorization", ANY_KEY);
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer =
+                    client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+            return Receiver.JSON.readTree(answer.body());
+        }
+    }
+}
