@@ -56,6 +56,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <event-ruler.version>2.1.0</event-ruler.version>
+    <elasticmq.version>1.6.15</elasticmq.version>
     <awssdk.version>2.54.15</awssdk.version>
     <awssdk-kinesis.version>2.52.0</awssdk-kinesis.version>
     <streams-kinesis-adapter.version>2.0.1</streams-kinesis-adapter.version>

@@ -39,8 +39,13 @@ test('a trigger is created with every setting, paused, resumed, changed and dele
   });
   await press(page, 'Create');
   await page.getByRole('alert').filter({ hasText: 'InvalidParameterValueException' }).waitFor();
-  await fill({ Function: 'notify' });
+  const queue = 'arn:aws:sqs:us-east-1:123456789012:unlisted';
+  await fill({ Function: 'notify', 'On-failure': queue });
+  await press(page, 'Create');
+  await page.getByRole('alert').filter({ hasText: queue }).filter({ hasText: 'does not give the queue' }).waitFor();
+  await fill({ 'On-failure': '' });
   await submit('Create');
+  await fact('State', 'ParallelizationFactor 2 is limited');
   await api('PutItem', { TableName, Item: { id: { S: MARKUP } } });
   await fact('Last processing result', 'PROBLEM');
   const settings = async () => (await page.locator('dd').allTextContents()).slice(3, 13);

@@ -14,6 +14,8 @@ const POSITIONS = { LATEST: 'Latest', TRIM_HORIZON: 'Trim horizon' };
 const limitText = (limit = UNLIMITED) => (limit === UNLIMITED ? '' : String(limit));
 /** @param {string} text */
 const limitOf = (text) => (text === '' ? UNLIMITED : Number(text));
+/** @param {string} text a bucket's name, an ARN, or nothing */
+const onFailureOf = (text) => (text === '' ? {} : { Destination: text.startsWith('arn:') ? text : BUCKET_ARN + text });
 
 /**
  * Returns a trigger's settings as the form has them, and the defaults for those that it lacks.
@@ -30,7 +32,7 @@ export const settingsOf = (trigger) => ({
   age: limitText(trigger.MaximumRecordAgeInSeconds),
   bisects: trigger.BisectBatchOnFunctionError ?? false,
   reportsItems: Boolean(trigger.FunctionResponseTypes?.length),
-  bucket: trigger.DestinationConfig?.OnFailure?.Destination?.replace(BUCKET_ARN, '') ?? '',
+  destination: trigger.DestinationConfig?.OnFailure?.Destination?.replace(BUCKET_ARN, '') ?? '',
   filters: (trigger.FilterCriteria?.Filters ?? []).map(({ Pattern }) => ({ Pattern })),
 });
 
@@ -47,7 +49,7 @@ const membersOf = (settings) => ({
   BisectBatchOnFunctionError: settings.bisects,
   FunctionResponseTypes: settings.reportsItems ? ['ReportBatchItemFailures'] : [],
   FilterCriteria: { Filters: settings.filters },
-  DestinationConfig: { OnFailure: settings.bucket.trim() ? { Destination: BUCKET_ARN + settings.bucket.trim() } : {} },
+  DestinationConfig: { OnFailure: onFailureOf(settings.destination.trim()) },
 });
 
 /**
@@ -85,7 +87,8 @@ function form(settings, onChange, isNew) {
     ),
     checkbox('Split batch on error', 'bisects'),
     checkbox('Report batch item failures', 'reportsItems'),
-    text('On-failure bucket', 'bucket', { placeholder: 'None' }),
+    text('On-failure destination', 'destination', { placeholder: 'None' }),
+    hint('The name of a bucket, or the ARN of an SQS queue.'),
     eachOf(
       settings.filters,
       set('filters'),

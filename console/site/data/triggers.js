@@ -38,7 +38,7 @@ function factsOf(trigger) {
     ({ Pattern }) => html`<div><code>${visible(Pattern.replace(/\s*\n\s*/g, ' '), 4096)}</code></div>`,
   );
   return [
-    ['State', [status(trigger.State.toUpperCase()), ' ', reason !== USER_ACTION && visible(reason)]],
+    ['State', [status(trigger.State.toUpperCase()), ' ', reason !== USER_ACTION && visible(reason, 1000)]],
     ['Last processing result', result.startsWith('PROBLEM') ? notice(result, 'warn') : result],
     ['Records', `${count(Delivered)} delivered, ${count(GivenUp)} given up, ${count(Trimmed)} trimmed`],
     ['Starting position', words(settings.position)],
@@ -49,7 +49,7 @@ function factsOf(trigger) {
     ['Maximum age of record', settings.age ? `${settings.age} s` : 'No limit'],
     ['Split batch on error', settings.bisects ? 'Yes' : 'No'],
     ['Report batch item failures', settings.reportsItems ? 'Yes' : 'No'],
-    ['On-failure bucket', visible(settings.bucket) || 'None'],
+    ['On-failure destination', visible(settings.destination, 1000) || 'None'],
     ['Filters', filters.length > 0 ? filters : 'None'],
     ['Last modified', time(trigger.LastModified)],
     ['UUID', trigger.UUID],

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,13 @@ public record Proxy(String host, int port, String userInfo) {
                                                 + TypedText.hostAdvice(url))));
     }
 
+    /** Returns variables in which the proxy for http also serves https, unless that has its own. */
+    public static Map<String, String> withHttpsByHttp(Map<String, String> environment) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.putIfAbsent("HTTPS_PROXY", variable("http_proxy", environment));
+        return all;
+    }
+
     /** The name in lower case has precedence, as in curl and Python. */
     private static String variable(String name, Map<String, String> environment) {
         return environment
@@ -59,7 +67,8 @@ public record Proxy(String host, int port, String userInfo) {
                 .strip();
     }
 
-    private static Optional<Proxy> parse(String url) {
+    /** Reads {@code http://[NAME:PASSWORD@]HOST[:PORT]}; empty for any other form. */
+    public static Optional<Proxy> parse(String url) {
         try {
             URI uri = new URI(url.contains("://") ? url : "http://" + url);
             if (!"http".equalsIgnoreCase(uri.getScheme())

@@ -116,6 +116,32 @@ class SeededTriggersTest {
     }
 
     @Test
+    void aTemplatesQueueIsTheListedOneOfItsName() throws Exception {
+        Files.writeString(
+                seed.resolve("template.yaml"),
+                TEMPLATE.replace(
+                                "TRIM_HORIZON}",
+                                "LATEST, DestinationConfig: {OnFailure: {Destination: !GetAtt Failed.Arn}}}")
+                        + "  Failed: {Type: 'AWS::SQS::Queue', Properties: {QueueName: failed}}\n");
+        String arn = "arn:aws:sqs:elasticmq:000000000000:failed";
+        Path lists =
+                Files.writeString(
+                        directory.resolve("functions.yaml"),
+                        "{functions: [], queues: [{arn: '%s', url: 'http://127.0.0.1:%d', accounts: [123456789012]}]}"
+                                .formatted(arn, functions.getAddress().getPort()));
+
+        try (RunningServer server =
+                start(withFunctions.with(Setting.FUNCTIONS_FILE, lists.toString()))) {
+            URI endpoint = URI.create("http://127.0.0.1:" + server.httpAddress().getPort());
+            assertThat(
+                            JsonCalls.firstMapping(endpoint)
+                                    .at("/DestinationConfig/OnFailure/Destination")
+                                    .asString())
+                    .isEqualTo(arn);
+        }
+    }
+
+    @Test
     void eachTriggerIsCreatedOnceWhenTheServerHasItsFunction() throws Exception {
         declare("people", 0);
         start(Settings.NONE).close();

@@ -13,6 +13,9 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.stator.conformance.clients.Installed;
+import dev.stator.server.config.Functions;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FeatureExamplesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String FUNCTION = "examples/python/function.py";
+    private static final String HANDLER_SERVER = "examples/python/serve_handler.py";
 
     /** Names STS's endpoint itself, since an older CLI ignores the variable for it. */
     private static final String READ_AS_POD =
@@ -53,7 +57,32 @@ class FeatureExamplesTest {
 
             page.runUpTo("cat function.log");
             page.awaitNext();
-            page.take("yaml");
+            page.runRest();
+        }
+    }
+
+    @Test
+    void anUnchangedHandlerIsServedAndItsEntryIsChanged(@TempDir Path directory) throws Exception {
+        try (Shell shell = openShell(directory, 3003)) {
+            Path server = directory.resolve(HANDLER_SERVER);
+            Files.createDirectories(server.getParent());
+            Files.copy(ROOT.resolve(HANDLER_SERVER), server);
+            PageReader page = openPage("operate/functions.md", directory, shell);
+
+            page.runUpTo("cat handler.log");
+            page.awaitNext();
+            page.runNext();
+            page.awaitNext();
+
+            Path lists =
+                    Files.writeString(
+                            directory.resolve("lists.yaml"), page.take("yaml") + page.take("yaml"));
+            assertThat(
+                            Functions.of(
+                                            Settings.NONE.with(
+                                                    Setting.FUNCTIONS_FILE, lists.toString()))
+                                    .targets())
+                    .hasSize(2);
             page.runRest();
         }
     }

@@ -284,6 +284,13 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "A certificate expires within 7 days.",
                     "[Renew the certificate](../operate/security.md). The alarm says whether it is the one for clients or the one between nodes.")),
+    FUNCTIONS_INVALID(
+            "FunctionsInvalid",
+            Severity.CRITICAL,
+            10,
+            new Help(
+                    "The functions file, or the `authority` of a function or queue, is invalid or unreadable. The node keeps the functions and queues that it read before, and could not start again.",
+                    "Correct the file. The node's log says what is wrong.")),
     CREDENTIALS_INVALID(
             "CredentialsInvalid",
             Severity.CRITICAL,

@@ -150,7 +150,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         memory = context.memory().new Share(this);
         filterBudget = context.filters().shareOf(mapping.accountId());
         forFunction = new ReadyLanes(turns, false);
-        boolean hasBucket = mapping.settings().failureBucket().isPresent();
+        boolean hasBucket = mapping.settings().failureDestination().isPresent();
         forBucket =
                 new ReadyLanes(
                         hasBucket
@@ -443,7 +443,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                     }
                     then.accept(failure);
                 };
-        if (mapping.settings().failureBucket().isPresent()) {
+        if (mapping.settings().failureDestination().isPresent()) {
             context.functions().store(mapping, batch, stored);
         } else {
             port().after(0, () -> stored.accept(Optional.empty()));

@@ -8,8 +8,8 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * The functions and buckets that the operator has named. Nothing blocks; each outcome comes exactly
- * once, later and by the caller's owner thread.
+ * The functions, buckets and queues that the operator has named. Nothing blocks; each outcome comes
+ * exactly once, later and by the caller's owner thread.
  */
 public interface FunctionPort {
     /** The buffers of a connection and of its answer's parser, and the thread's stack. */
@@ -32,7 +32,9 @@ public interface FunctionPort {
      */
     Runnable invoke(Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then);
 
-    /** Writes a batch to the mapping's failure bucket. The outcome is the cause of a failure. */
+    /**
+     * Writes a batch to the mapping's failure destination. The outcome is the cause of a failure.
+     */
     void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then);
 
     interface Encoder {

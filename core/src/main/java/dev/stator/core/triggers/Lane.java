@@ -239,10 +239,11 @@ final class Lane {
                 || delivery.isShortOfMemory()) {
             return true;
         }
+        long openNanos = delivery.port().nowNanos() - windowStartNanos;
+        long ageMillis = delivery.port().wallMillis() - oldestMillis();
         long waitNanos =
-                TimeUnit.SECONDS.toNanos(settings.batchingWindowSeconds())
-                        + (shard.hasRecordsAfter(readLsn) ? GATHER_NANOS : 0)
-                        - (delivery.port().nowNanos() - windowStartNanos);
+                settings.windowLeftNanos(openNanos, ageMillis)
+                        + (shard.hasRecordsAfter(readLsn) ? GATHER_NANOS : 0);
         if (waitNanos > 0 && !hasTimer) {
             hasTimer = true;
             shard.after(waitNanos, () -> hasTimer = false);

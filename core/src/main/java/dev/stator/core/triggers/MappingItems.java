@@ -51,7 +51,11 @@ final class MappingItems {
                 "filters",
                 new AttributeValue.L(
                         settings.filterPatterns().stream().map(ConsumerTable::value).toList()));
-        settings.failureBucket().ifPresent(bucket -> map.put("bucket", value(bucket)));
+        switch (settings.failureDestination().orElse(null)) {
+            case FailureDestination.Bucket(String name) -> map.put("bucket", value(name));
+            case FailureDestination.Queue(String arn) -> map.put("queue", value(arn));
+            case null -> {}
+        }
         map.put("tags", tags.toMap());
         map.put("created", value(stored.createdAtMillis()));
         map.put("modified", value(stored.modifiedAtMillis()));
@@ -118,7 +122,9 @@ final class MappingItems {
                 attribute(map, "filters", AttributeValue.L.class).elements().stream()
                         .map(pattern -> ((AttributeValue.S) pattern).value())
                         .toList(),
-                optionalText(map, "bucket"));
+                optionalText(map, "bucket")
+                        .<FailureDestination>map(FailureDestination.Bucket::new)
+                        .or(() -> optionalText(map, "queue").map(FailureDestination.Queue::new)));
     }
 
     private static MappingProgress progress(Item map) {

@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -279,12 +280,15 @@ final class FakeCluster {
             return Peers.NONE;
         }
 
-        /** Every function but "unknown" and the bucket "failed" are given; "bad" is no pattern. */
+        /**
+         * All functions but "unknown" exist, and the destinations "failed"; "bad" is no pattern.
+         */
         @Override
         public TriggerRules triggerRules() {
             return new TriggerRules(
-                    (_, name) -> !name.equals("unknown"),
+                    (_, name) -> name.equals("unknown") ? OptionalInt.empty() : OptionalInt.of(2),
                     (_, name) -> name.equals("failed"),
+                    _ -> List.of("arn:aws:sqs:eu-west-1:000000000000:failed"),
                     pattern -> Optional.of("no pattern").filter(_ -> pattern.equals("bad")),
                     () -> {});
         }

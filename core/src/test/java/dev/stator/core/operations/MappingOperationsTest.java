@@ -12,6 +12,7 @@ import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.core.operations.mappings.MappingRequest;
 import dev.stator.core.operations.mappings.SettingsChange;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.core.triggers.MappingSettings;
 import dev.stator.core.triggers.MappingStore;
@@ -239,7 +240,25 @@ class MappingOperationsTest {
                                 true,
                                 false,
                                 List.of("x", "y"),
-                                Optional.of("failed")));
+                                Optional.of(new FailureDestination.Bucket("failed"))));
+    }
+
+    @Test
+    void aQueueIsStoredOnlyAtItsFeatureLevel() {
+        String queue = "arn:aws:sqs:eu-west-1:000000000000:failed";
+        SettingsChange toQueue = change("f", "", "", queue);
+        cluster.featureLevel = FeatureLevel.FAILURE_QUEUES - 1;
+        assertThat(cluster.refuse(creation(stream, toQueue)).message()).contains("level 11");
+        String uuid =
+                run(creation(stream, change("f", "", "", "arn:aws:s3:::failed"))).mapping().uuid();
+        assertThat(cluster.refuse(new MappingRequest.Update(uuid, toQueue)).message())
+                .contains("level 11");
+
+        cluster.featureLevel = FeatureLevel.FAILURE_QUEUES;
+        run(new MappingRequest.Update(uuid, toQueue));
+
+        assertThat(get(uuid).mapping().settings().failureDestination())
+                .contains(new FailureDestination.Queue(queue));
     }
 
     @Test
@@ -490,14 +509,17 @@ class MappingOperationsTest {
         StoredMapping last = run(creation(second, change("f0", "", "", "")));
 
         assertThat(list(second, "", "", 1))
-                .isEqualTo(new MappingRequest.Listed(List.of(last), Optional.empty()));
+                .isEqualTo(
+                        new MappingRequest.Listed(
+                                List.of(new MappingRequest.Described(last, Optional.empty())),
+                                Optional.empty()));
         assertThat(list("", "f4", "", 9).mappings()).hasSize(1);
         for (int max : List.of(1, 100)) {
             List<StoredMapping> all = new ArrayList<>();
             String marker = "";
             do {
                 MappingRequest.Listed page = list("", "", marker, max);
-                all.addAll(page.mappings());
+                page.mappings().forEach(it -> all.add(it.stored()));
                 marker = page.nextMarker().orElse("");
             } while (!marker.isEmpty());
             assertThat(all).map(it -> it.mapping().uuid()).hasSize(6).doesNotHaveDuplicates();
@@ -521,6 +543,9 @@ class MappingOperationsTest {
                     S | f | bad | '' | no pattern
                     S | f | '' | arn:aws:s3:::other | do not give the bucket 'other'
                     S | f | '' | arn:aws:s3:::failed/prefix | needs the ARN of a bucket
+                    S | f | '' | arn:aws:sqs:eu-west-2:000000000000:failed | does not give the queue
+                    S | f | '' | arn:aws:sqs:eu-west-1:000000000000:failed.fifo | a FIFO queue cannot
+                    S | f | '' | arn:aws:sqs:::failed | arn:aws:sqs:REGION:ACCOUNT:NAME
                     S | f | '' | arn:aws:sns:eu-stator-1:123456789012:t | the service sns is not supported
                     """)
     void whatTheAccountCannotUseIsRefused(

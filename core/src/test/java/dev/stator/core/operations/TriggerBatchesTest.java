@@ -56,6 +56,19 @@ class TriggerBatchesTest extends TriggerFixture {
     }
 
     @Test
+    void aWindowEndsBeforeItsRecordsAreTooOld() {
+        settings.windowSeconds = 300;
+        settings.ageSeconds = 60;
+        deliver(3, 50);
+        assertThat(events).isEmpty();
+
+        pass(8);
+
+        assertThat(batches()).containsExactly(range(1, 3));
+        assertThat(bucket).isEmpty();
+    }
+
+    @Test
     void anEventHasSixMegabytesAtMost() {
         recordBytes = 500_000;
 

@@ -12,6 +12,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.FunctionPort.FailedBatch;
 import dev.stator.core.triggers.FunctionPort.Invocation;
@@ -109,7 +110,7 @@ abstract class TriggerFixture {
                     bisects,
                     true,
                     passesOddOnly ? List.of("odd") : List.of(),
-                    Optional.of("bucket"));
+                    Optional.of(new FailureDestination.Bucket("bucket")));
         }
     }
 

@@ -16,7 +16,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
@@ -35,11 +34,8 @@ final class S3Connections extends Authenticator implements UrlConnectionFactory 
     private final @Nullable SSLSocketFactory sockets;
 
     S3Connections(Map<String, String> environment) {
-        this.environment = new HashMap<>(environment);
         // The SDK's own client sends https through HTTP_PROXY, and installations rely on that.
-        this.environment.putIfAbsent(
-                "HTTPS_PROXY",
-                environment.getOrDefault("http_proxy", environment.getOrDefault("HTTP_PROXY", "")));
+        this.environment = Proxy.withHttpsByHttp(environment);
         String bundle = environment.getOrDefault("AWS_CA_BUNDLE", "");
         try {
             sockets = bundle.isBlank() ? null : trusting(Path.of(bundle));

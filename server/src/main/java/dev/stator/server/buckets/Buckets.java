@@ -72,6 +72,7 @@ public final class Buckets {
         settings.get(Setting.ARCHIVE_KEY_FILE).ifPresent(files::add);
         settings.get(Setting.AUDIT_LOG_DIR).ifPresent(files::add);
         settings.get(Setting.CREDENTIALS_FILE).ifPresent(files::add);
+        settings.get(Setting.FUNCTIONS_FILE).ifPresent(files::add);
         return files;
     }
 

@@ -133,6 +133,12 @@ public final class ConfigFile {
         }
         top.refuseOtherKeys(Setting.keysOf(command));
         checkRegions(settings);
+        if (settings.has(Setting.FUNCTIONS_FILE)) {
+            for (Setting<?> list : List.of(Setting.FUNCTIONS, Setting.QUEUES)) {
+                refuseKey(
+                        list, "contradicts functionsFile (--functions-file); move it to that file");
+            }
+        }
         return settings;
     }
 

@@ -9,20 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/**
- * A function that triggers may invoke: an entry of the key {@code functions}.
- *
- * @param url may hold a password or a token, and is never printed
- * @param signingKey signs each call
- */
+/** A function that triggers may invoke: an entry of the key {@code functions}. */
 public record FunctionEntry(
-        String name,
-        URI url,
-        List<String> accounts,
-        int concurrency,
-        Duration timeout,
-        Optional<Credential> signingKey) {
+        String name, CallTarget target, List<String> accounts, int concurrency, Duration timeout) {
     /** Lambda's names, with a version or an alias. None has a slash, a dot or a percent sign. */
     static final Pattern NAME_FORM = Pattern.compile("[\\w-]{1,64}(:(\\$LATEST|[\\w-]{1,128}))?");
 
@@ -49,7 +40,7 @@ public record FunctionEntry(
             NestedKey.text(
                             "concurrency",
                             Parsers.number("CALLS", 1, CONCURRENCY_MAX).ofFlag(),
-                            "How many calls the function takes at once, 100 at most.")
+                            "How many calls the function takes at once, from all triggers together; 100 at most.")
                     .orElse(DEFAULT_CONCURRENCY, "1");
     private static final NestedKey<Duration> TIMEOUT =
             NestedKey.text(
@@ -57,17 +48,11 @@ public record FunctionEntry(
                             FunctionEntry::timeoutOf,
                             "A call fails after this time, from 1s to 15m.")
                     .orElse(DEFAULT_TIMEOUT, "1m");
-    private static final NestedKey<Optional<String>> ACCESS_KEY_ID =
-            NestedKey.text(
-                            "accessKeyId",
-                            CredentialsFile.ACCESS_KEY_FORM,
-                            "Sign each call with this key, by Signature Version 4 for the service lambda.")
-                    .optional();
-    private static final NestedKey<Optional<String>> SECRET_ACCESS_KEY =
-            NestedKey.text("secretAccessKey", CredentialsFile.SECRET_FORM, "Its secret.")
-                    .optional();
     static final List<NestedKey<?>> KEYS =
-            List.of(NAME, URL, ACCOUNTS, CONCURRENCY, TIMEOUT, ACCESS_KEY_ID, SECRET_ACCESS_KEY);
+            Stream.concat(
+                            Stream.of(NAME, URL, ACCOUNTS, CONCURRENCY, TIMEOUT),
+                            CallTarget.KEYS.stream())
+                    .toList();
 
     static Optional<Map<String, FunctionEntry>> read(ConfigSection top, String key) {
         Map<String, FunctionEntry> all = new HashMap<>();
@@ -76,30 +61,16 @@ public record FunctionEntry(
             FunctionEntry entry =
                     new FunctionEntry(
                             NAME.in(section),
-                            URL.in(section),
+                            CallTarget.read(section, URL.in(section)),
                             ACCOUNTS.in(section),
                             CONCURRENCY.in(section),
-                            TIMEOUT.in(section),
-                            signingKeyOf(section));
+                            TIMEOUT.in(section));
             if (all.put(entry.name, entry) != null) {
                 throw section.refuse(
                         NAME.key(), "'" + entry.name + "' is the name of another function");
             }
         }
         return all.isEmpty() ? Optional.empty() : Optional.of(Map.copyOf(all));
-    }
-
-    private static Optional<Credential> signingKeyOf(ConfigSection section) {
-        Optional<String> id = ACCESS_KEY_ID.in(section);
-        Optional<String> secret = SECRET_ACCESS_KEY.in(section);
-        if (id.isPresent() != secret.isPresent()) {
-            throw section.missing((id.isPresent() ? SECRET_ACCESS_KEY : ACCESS_KEY_ID).key());
-        }
-        if (id.isPresent() && URL.in(section).getUserInfo() != null) {
-            throw section.refuse(ACCESS_KEY_ID.key(), "contradicts the password in url");
-        }
-        return id.map(given ->
-                new Credential(given, secret.orElseThrow(), Credential.DEFAULT_ACCOUNT_ID));
     }
 
     private static String nameOf(String text) {
@@ -148,10 +119,10 @@ public record FunctionEntry(
         return "%s: %s, accounts %s, concurrency %d, timeout %d s, %s"
                 .formatted(
                         name,
-                        Parsers.serverOf(url),
+                        Parsers.serverOf(target.url()),
                         accounts,
                         concurrency,
                         timeout.toSeconds(),
-                        signingKey.isPresent() ? "signed" : "not signed");
+                        target.manner());
     }
 }

@@ -422,18 +422,30 @@ public final class Setting<T> {
 
     public static final Setting<Map<String, FunctionEntry>> FUNCTIONS =
             key(
-                            "functions",
+                            Functions.FUNCTIONS_KEY,
                             Parser.structured(
                                     FunctionEntry.KEYS,
                                     (top, key, _) -> FunctionEntry.read(top, key)))
-                    .shownAs(functions ->
-                            functions.values().stream()
-                                    .map(entry -> "\n  " + entry)
-                                    .sorted()
-                                    .collect(Collectors.joining()))
+                    .shownAs(Setting::linesOf)
                     .help(
-                            "The functions that triggers may invoke, 1,000 at most. Give every router the same list.")
+                            "The functions that triggers may invoke, 1,000 at most. Give every router the same list. To change it without a restart, use functionsFile.")
                     .orElse(Map.of(), "none");
+    public static final Setting<Map<String, QueueEntry>> QUEUES =
+            key(
+                            Functions.QUEUES_KEY,
+                            Parser.structured(
+                                    QueueEntry.KEYS, (top, key, _) -> QueueEntry.read(top, key)))
+                    .shownAs(Setting::linesOf)
+                    .help(
+                            "The SQS queues that triggers may name as their failure destination, 1,000 at most.")
+                    .orElse(Map.of(), "none");
+    public static final Setting<Optional<Path>> FUNCTIONS_FILE =
+            key(Functions.FILE_KEY, Parsers.path("FILE"))
+                    .flag("--functions-file")
+                    .notSecret()
+                    .help(
+                            "Read the lists 'functions' and 'queues' from this file, of 1 MiB at most. Changes take effect within two seconds. An invalid file is ignored and raises an alarm, unless the server is starting.")
+                    .optional();
     public static final Setting<Optional<URI>> LAMBDA_ENDPOINT =
             key("lambdaEndpoint", Parser.text("URL", FunctionEntry::endpointOf))
                     .flag("--lambda-endpoint")
@@ -585,6 +597,13 @@ public final class Setting<T> {
             throw top.refuse(key, "true contradicts " + DATA_DIR.key());
         }
         return flags.has(DATA_DIR) ? Optional.empty() : inMemory;
+    }
+
+    private static String linesOf(Map<String, ?> entries) {
+        return entries.values().stream()
+                .map(entry -> "\n  " + entry)
+                .sorted()
+                .collect(Collectors.joining());
     }
 
     private static String placesOf(List<NodeEntry> nodes) {

@@ -51,7 +51,7 @@ public final class EmbeddedCluster implements RunningServer {
                 ProcessMemory.budget(
                                 EmbeddedConfig.ZONES.size() * plans.size(),
                                 config.data() instanceof DataLocation.Directory)
-                        .withFunctions(!Functions.of(settings).isEmpty())
+                        .withFunctions(Functions.arePossible(settings))
                         .withPeers(!plans.getFirst().peers().isEmpty());
         var host = new EmbeddedRegion.Host(settings, memory, Buckets.of(config), new SharedClock());
         this.warnings = RegionPlan.warningsOf(config);

@@ -10,7 +10,6 @@ import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.Endpoint;
-import dev.stator.server.config.Functions;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -45,6 +44,7 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
+import dev.stator.server.triggers.FunctionCatalog;
 import dev.stator.server.triggers.Triggers;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
@@ -92,6 +92,7 @@ final class EmbeddedRegion {
     EmbeddedRegion(RegionPlan plan, Host host) throws StartException, InterruptedException {
         this.plan = plan;
         this.host = host;
+        FunctionCatalog functions = new FunctionCatalog(host.settings);
         watch = new Watch(plan.name().orElse(NAME));
         outages = new OutageWatch(watch.measures()::add);
         archive = ProcessArchive.ofEmbedded(host.settings, plan.data(), host.memory);
@@ -99,7 +100,6 @@ final class EmbeddedRegion {
 
         zones = new ZoneDirectories(plan.data());
         genesis = zones.open();
-        Functions functions = Functions.of(host.settings);
         routers =
                 new Routers(
                                 genesis.nodes().getFirst().node(),

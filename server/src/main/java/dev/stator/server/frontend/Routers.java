@@ -26,7 +26,6 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.Functions;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.PolicyMode;
 import dev.stator.server.config.SeedConfig;
@@ -44,6 +43,7 @@ import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
 import dev.stator.server.transport.Transport;
 import dev.stator.server.triggers.EventFilter;
+import dev.stator.server.triggers.FunctionCatalog;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -137,12 +137,14 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      *
      * @param changed is run, by any thread, when a router has written a mapping
      */
-    public Routers offering(Functions functions, Optional<Buckets> buckets, Runnable changed) {
+    public Routers offering(
+            FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
         triggerRules =
                 new TriggerRules(
-                        (account, name) -> functions.find(account, name).isPresent(),
+                        functions::concurrency,
                         (account, name) ->
                                 buckets.filter(it -> it.allows(account, name)).isPresent(),
+                        functions::queuesOf,
                         EventFilter::problemOf,
                         changed);
         return this;
@@ -384,7 +386,9 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                                     new Caller(
                                             accountId, Caller.INTERNAL_KEY, access.regionName())),
                             notes)
-                    .load(function -> triggerRules.hasFunction().test(accountId, function));
+                    .load(
+                            function -> triggerRules.hasFunction(accountId, function),
+                            triggerRules.queues().apply(accountId));
         } finally {
             byInstance.remove(SEED);
             loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);

@@ -2,6 +2,7 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.mappings.MappingRequest;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.core.triggers.MappingProgress;
 import dev.stator.core.triggers.MappingSettings;
@@ -17,9 +18,9 @@ final class MappingWriter {
 
     static void writeListed(MappingRequest.Listed listed, JsonGenerator out) {
         out.writeArrayPropertyStart("EventSourceMappings");
-        for (StoredMapping stored : listed.mappings()) {
+        for (MappingRequest.Described described : listed.mappings()) {
             out.writeStartObject();
-            write(stored, out);
+            write(described, out);
             out.writeEndObject();
         }
         out.writeEndArray();
@@ -32,8 +33,8 @@ final class MappingWriter {
         out.writeEndObject();
     }
 
-    static void write(StoredMapping stored, JsonGenerator out) {
-        Mapping mapping = stored.mapping();
+    static void write(MappingRequest.Described described, JsonGenerator out) {
+        Mapping mapping = described.stored().mapping();
         MappingSettings settings = mapping.settings();
         BiConsumer<String, IamResource> arn =
                 (name, resource) ->
@@ -45,14 +46,19 @@ final class MappingWriter {
         arn.accept("FunctionArn", IamResource.OfLambda.function(settings.functionName()));
         out.writeStringProperty("StartingPosition", mapping.startingPosition().name());
         writeSettings(settings, out);
-        if (settings.failureBucket().isPresent()) {
+        if (settings.failureDestination().isPresent()) {
             out.writeObjectPropertyStart("DestinationConfig");
             out.writeObjectPropertyStart("OnFailure");
-            arn.accept("Destination", new IamResource.Bucket(settings.failureBucket().get()));
+            arn.accept(
+                    "Destination",
+                    switch (settings.failureDestination().get()) {
+                        case FailureDestination.Bucket(String name) -> new IamResource.Bucket(name);
+                        case FailureDestination.Queue(String queue) -> new IamResource.Queue(queue);
+                    });
             out.writeEndObject();
             out.writeEndObject();
         }
-        writeState(stored, out);
+        writeState(described, out);
     }
 
     private static void writeSettings(MappingSettings settings, JsonGenerator out) {
@@ -82,14 +88,19 @@ final class MappingWriter {
     }
 
     /** The service has no RecordCounts, so SDKs skip it. The console shows it. */
-    private static void writeState(StoredMapping stored, JsonGenerator out) {
+    private static void writeState(MappingRequest.Described described, JsonGenerator out) {
+        StoredMapping stored = described.stored();
         MappingProgress progress = stored.progress();
         String state = stored.state().name();
         out.writeStringProperty(
                 "State", state.charAt(0) + state.substring(1).toLowerCase(Locale.ROOT));
         out.writeStringProperty(
                 "StateTransitionReason",
-                progress.stopReason().filter(_ -> !stored.isDeleting()).orElse("User action"));
+                progress.stopReason()
+                        .filter(_ -> !stored.isDeleting())
+                        .orElse(
+                                "User action"
+                                        + described.remark().map(it -> ". " + it).orElse("")));
         out.writeNumberProperty("LastModified", BigDecimal.valueOf(stored.modifiedAtMillis(), 3));
         out.writeStringProperty("LastProcessingResult", progress.lastResult());
         out.writeObjectPropertyStart("RecordCounts");

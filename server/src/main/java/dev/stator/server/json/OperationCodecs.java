@@ -324,8 +324,7 @@ final class OperationCodecs {
     }
 
     private void addMappings() {
-        addWriter(
-                MappingRequest.Described.class, (it, out) -> MappingWriter.write(it.stored(), out));
+        addWriter(MappingRequest.Described.class, MappingWriter::write);
         addWriter(MappingRequest.Listed.class, MappingWriter::writeListed);
         addWriter(MappingRequest.Tags.class, MappingWriter::writeTags);
         addWriter(MappingRequest.Tagged.class, NO_BODY);

@@ -11,6 +11,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.auth.PeerKey;
 import dev.stator.server.outbound.ClientConnection;
+import dev.stator.server.outbound.Dialer;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -140,15 +141,11 @@ final class PeerClient implements AutoCloseable {
      * @param trust empty for Java's authorities
      */
     synchronized void add(URI url, ClientConnection.Route route, Optional<SSLSocketFactory> trust) {
+        Dialer dialer = new Dialer(url, route, trust, Optional.empty());
         endpoints.add(
                 new Endpoint(
                         url.resolve(PeerKey.PATH),
-                        at -> {
-                            var made =
-                                    new ClientConnection(at, route, TIMEOUT, LinkCodec.BYTES_MAX);
-                            trust.ifPresent(made::trust);
-                            return made;
-                        }));
+                        at -> new ClientConnection(at, dialer, TIMEOUT, LinkCodec.BYTES_MAX)));
         current = ThreadLocalRandom.current().nextInt(endpoints.size());
     }
 

@@ -2,7 +2,6 @@ package dev.stator.server.outbound;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.server.config.Endpoint;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -10,26 +9,28 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -37,11 +38,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,26 +53,25 @@ import org.jspecify.annotations.Nullable;
 public final class ClientConnection implements AutoCloseable {
     private static final int READ_BYTES = 4 << 10;
 
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
     /** Heads and the sizes of chunks may take this much, and as much again as the body. */
-    private static final int FRAMING_BYTES = 64 << 10;
+    private static final int FRAMING_BYTES = 2 * HEADER_BYTES_MAX;
 
     private static final long CONSTANT_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final URI url;
-    private final Route route;
+    private final Dialer dialer;
     private final Duration timeout;
     private final int answerBytesMax;
 
-    /** The host and port. A URI has no host where the name has an underscore, as in containers. */
-    private final String authority;
-
-    private @Nullable SSLSocketFactory trusted;
+    private @Nullable InetAddress address;
     private @Nullable Link link;
     private boolean hasConnected;
 
     /** How the peer is reached and recognised. */
     public enum Route {
-        /** Through Java's proxy, if any. The certificate must be trusted, and name the host. */
+        /** Through a proxy, if any. The certificate must be trusted, and name the host. */
         EXTERNAL,
 
         /**
@@ -114,6 +112,11 @@ public final class ClientConnection implements AutoCloseable {
     /** Takes an answer while it arrives. What it leaves of the body is read and dropped. */
     public interface Reader<T> {
         T read(int status, HttpHeaders headers, InputStream body) throws IOException;
+
+        /** Returns what the answer means, given the headers that followed its body. */
+        default T withTrailers(T answer, HttpHeaders trailers) {
+            return answer;
+        }
     }
 
     /** The answer is beyond its bound. */
@@ -125,21 +128,42 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
+    /** The answer's headers are beyond their bound. */
+    public static final class HeadersTooLongException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        HeadersTooLongException() {
+            super("the answer's headers have more than " + HEADER_BYTES_MAX + " bytes");
+        }
+    }
+
+    /** The proxy has not passed the call on. The message names no address. */
+    public static final class ProxyException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ProxyException(String message) {
+            super(message);
+        }
+    }
+
     /**
      * @param url whose user and password, if any, are sent by basic authentication
      * @param timeout of a whole call; only the look-up of the host's name can outlast it
      */
     public ClientConnection(URI url, Route route, Duration timeout, int answerBytesMax) {
-        this.url = url;
-        this.route = route;
-        this.timeout = timeout;
-        this.answerBytesMax = answerBytesMax;
-        authority = url.getRawAuthority().replaceAll(".*@|:$", "");
+        this(
+                url,
+                new Dialer(url, route, Optional.empty(), Optional.empty()),
+                timeout,
+                answerBytesMax);
     }
 
-    /** Replaces Java's certificate authorities on the route EXTERNAL, before the first call. */
-    public void trust(SSLSocketFactory sockets) {
-        trusted = sockets;
+    /** The same with the dialer that all connections to the URL's server share. */
+    public ClientConnection(URI url, Dialer dialer, Duration timeout, int answerBytesMax) {
+        this.url = url;
+        this.dialer = dialer;
+        this.timeout = timeout;
+        this.answerBytesMax = answerBytesMax;
     }
 
     /**
@@ -161,12 +185,15 @@ public final class ClientConnection implements AutoCloseable {
             close();
         }
         hasConnected = link != null;
-        Link used = link == null ? new Link() : link;
+        long startNanos = System.nanoTime();
+        Link used = link == null ? connect(body) : link;
         link = used;
+        hasConnected = true;
         // The timeout of a socket would end neither a write nor an answer that trickles.
+        long leftNanos = timeout.toNanos() - (System.nanoTime() - startNanos);
         CompletableFuture<Boolean> isLate =
                 new CompletableFuture<Boolean>()
-                        .completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
+                        .completeOnTimeout(true, leftNanos, TimeUnit.NANOSECONDS);
         isLate.thenAccept(late -> {
             if (late) {
                 used.cut();
@@ -183,8 +210,9 @@ public final class ClientConnection implements AutoCloseable {
             isReusable = used.isKeptAlive;
             return answer;
         } catch (IOException | CodecException e) {
+            avoidAddress();
             if (isLate.isDone() || e instanceof SocketTimeoutException) {
-                throw new SocketTimeoutException("no answer in " + timeout.toMillis() + " ms");
+                throw timedOut();
             }
             throw e instanceof IOException failure
                     ? failure
@@ -196,11 +224,39 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
+    private Link connect(Upload body) throws IOException {
+        Dialer.Connected connected;
+        try {
+            connected = dialer.connect(timeout);
+        } catch (SocketTimeoutException _) {
+            throw timedOut();
+        }
+        address = connected.address();
+        try {
+            if (body.sendBufferBytes() > 0) {
+                connected.plain().setSendBufferSize(body.sendBufferBytes());
+            }
+        } catch (SocketException e) {
+            Dialer.cut(connected.plain());
+            throw e;
+        }
+        return new Link(connected);
+    }
+
+    private SocketTimeoutException timedOut() {
+        return new SocketTimeoutException("no answer in " + timeout.toMillis() + " ms");
+    }
+
+    /** Closes the connection. The next one begins with another address, if the name has one. */
+    public void avoidAddress() {
+        if (address != null) {
+            dialer.avoid(address);
+        }
+        close();
+    }
+
     /** A peer may refuse a call by its head, and close. It cannot have served such a call. */
     private <T> T refusal(Link used, Reader<T> reader, SocketException unsent) throws IOException {
-        if (!hasConnected) {
-            throw unsent;
-        }
         return used.receive((status, head, in) -> {
             if (HttpStatusClass.SUCCESS.contains(status)) {
                 throw unsent;
@@ -209,7 +265,7 @@ public final class ClientConnection implements AutoCloseable {
         });
     }
 
-    /** Returns false if nothing of the last call was sent. */
+    /** Returns false if nothing of the last call has reached the peer. */
     public boolean hasConnected() {
         return hasConnected;
     }
@@ -239,68 +295,26 @@ public final class ClientConnection implements AutoCloseable {
 
     /** One socket, with Netty's codec of HTTP on the caller's thread. */
     private final class Link {
-        private final boolean isEncrypted = url.getScheme().equalsIgnoreCase("https");
-        private final Proxy proxy =
-                route == Route.OWN_NODE
-                        ? Proxy.NO_PROXY
-                        : ProxySelector.getDefault().select(url).getFirst();
-
-        /** A proxy forwards plain requests; for TLS the socket opens a tunnel. */
-        private final boolean isForwarded = proxy.type() == Proxy.Type.HTTP && !isEncrypted;
-
-        private final Socket plain = new Socket(isForwarded ? Proxy.NO_PROXY : proxy);
-        private final EmbeddedChannel codec = new EmbeddedChannel(new HttpClientCodec());
+        private final Socket plain;
+        private final Socket socket;
+        private final Optional<HttpProxy> forwarder;
+        private final EmbeddedChannel codec =
+                new EmbeddedChannel(
+                        new HttpClientCodec(
+                                new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX),
+                                false,
+                                false));
         private final byte[] received = new byte[READ_BYTES];
-        private Socket socket = plain;
         private boolean isKeptAlive;
         private long receivedBytes;
         private long answers;
         private long answeredNanos;
 
-        private void connect() throws IOException {
+        Link(Dialer.Connected connected) {
+            plain = connected.plain();
+            socket = connected.socket();
+            forwarder = connected.forwarder();
             codec.config().setAllocator(new UnpooledByteBufAllocator(false));
-            Endpoint peer =
-                    Endpoint.parse(
-                            authority.matches(".*:[0-9]+")
-                                    ? authority
-                                    : authority + (isEncrypted ? ":443" : ":80"));
-            plain.setTcpNoDelay(true);
-
-            // Java opens a tunnel over a second socket, which only these timeouts end.
-            int millis = Math.toIntExact(timeout.toMillis());
-            plain.setSoTimeout(millis);
-            plain.connect(addressOf(peer), millis);
-            if (isEncrypted && route == Route.OWN_NODE) {
-                socket =
-                        ValidCertificates.SOCKETS.createSocket(
-                                plain, peer.host(), peer.port(), true);
-            } else if (isEncrypted) {
-                SSLSocketFactory sockets =
-                        trusted != null
-                                ? trusted
-                                : (SSLSocketFactory) SSLSocketFactory.getDefault();
-                SSLSocket tls =
-                        (SSLSocket) sockets.createSocket(plain, peer.host(), peer.port(), true);
-                SSLParameters parameters = tls.getSSLParameters();
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-                tls.setSSLParameters(parameters);
-                socket = tls;
-            }
-            if (socket instanceof SSLSocket tls) {
-                tls.startHandshake();
-            }
-            hasConnected = true;
-        }
-
-        private InetSocketAddress addressOf(Endpoint peer) throws IOException {
-            if (proxy.type() != Proxy.Type.HTTP
-                    || !(proxy.address() instanceof InetSocketAddress way)) {
-                return peer.resolve();
-            }
-            // A proxy may allow hosts by their names.
-            return isForwarded
-                    ? new InetSocketAddress(way.getHostString(), way.getPort())
-                    : InetSocketAddress.createUnresolved(peer.host(), peer.port());
         }
 
         /** Bytes that came after an answer would be taken for the next one. */
@@ -323,7 +337,7 @@ public final class ClientConnection implements AutoCloseable {
                     socket.getInputStream().read(received, 0, 1);
                     return true;
                 } catch (SocketTimeoutException _) {
-                    plain.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+                    plain.setSoTimeout(0);
                     return false;
                 }
             } catch (IOException _) {
@@ -332,14 +346,9 @@ public final class ClientConnection implements AutoCloseable {
         }
 
         void send(Map<String, String> headers, Upload body) throws IOException {
-            if (!plain.isConnected()) {
-                connect();
-                if (body.sendBufferBytes() > 0) {
-                    plain.setSendBufferSize(body.sendBufferBytes());
-                }
-            }
+            String authority = Dialer.authorityOf(url);
             String target =
-                    (isForwarded ? "http://" + authority : "")
+                    (forwarder.isPresent() ? "http://" + authority : "")
                             + (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                             + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
             HttpRequest request =
@@ -355,6 +364,9 @@ public final class ClientConnection implements AutoCloseable {
                                 "Authorization",
                                 "Basic " + Base64.getEncoder().encodeToString(secret));
             }
+            forwarder
+                    .flatMap(HttpProxy::credentials)
+                    .ifPresent(it -> request.headers().set("Proxy-Authorization", it));
             headers.forEach(request.headers()::set);
             codec.writeOutbound(request, LastHttpContent.EMPTY_LAST_CONTENT);
             OutputStream out = new BufferedOutputStream(socket.getOutputStream());
@@ -374,6 +386,11 @@ public final class ClientConnection implements AutoCloseable {
                 new Body().drop();
                 head = (HttpResponse) next();
             }
+            if (forwarder.isPresent()
+                    && head.status().equals(HttpResponseStatus.PROXY_AUTHENTICATION_REQUIRED)) {
+                hasConnected = false;
+                throw new ProxyException("the proxy answered with status " + head.status().code());
+            }
             if (HttpUtil.getContentLength(head, 0L) > answerBytesMax) {
                 throw new TooLongException(answerBytesMax);
             }
@@ -388,7 +405,7 @@ public final class ClientConnection implements AutoCloseable {
                             && body.sizeBytes >= HttpUtil.getContentLength(head, 0L)
                             && codec.isOpen()
                             && codec.inboundMessages().isEmpty();
-            return answer;
+            return reader.withTrailers(answer, body.trailers);
         }
 
         /** Returns the next head, or the next part of a body. */
@@ -415,9 +432,13 @@ public final class ClientConnection implements AutoCloseable {
                 }
             }
             // After status 101 the codec passes plain bytes on.
-            if (codec.readInbound() instanceof HttpObject part
-                    && part.decoderResult().isSuccess()) {
-                return part;
+            if (codec.readInbound() instanceof HttpObject part) {
+                if (part.decoderResult().isSuccess()) {
+                    return part;
+                }
+                if (part.decoderResult().cause() instanceof TooLongHttpHeaderException) {
+                    throw new HeadersTooLongException();
+                }
             }
             throw new IOException("the answer is broken");
         }
@@ -433,6 +454,7 @@ public final class ClientConnection implements AutoCloseable {
             private ByteArrayInputStream part = new ByteArrayInputStream(new byte[0]);
             private long sizeBytes;
             private boolean isLast;
+            private HttpHeaders trailers = EmptyHttpHeaders.INSTANCE;
 
             @Override
             public int read() throws IOException {
@@ -460,7 +482,10 @@ public final class ClientConnection implements AutoCloseable {
             private void takeNext() throws IOException {
                 HttpContent content = (HttpContent) next();
                 part = new ByteArrayInputStream(ByteBufUtil.getBytes(content.content()));
-                isLast = content instanceof LastHttpContent;
+                if (content instanceof LastHttpContent end) {
+                    isLast = true;
+                    trailers = end.trailingHeaders();
+                }
                 content.release();
                 sizeBytes += part.available();
                 if (sizeBytes > answerBytesMax) {
@@ -471,11 +496,7 @@ public final class ClientConnection implements AutoCloseable {
 
         /** Ends a read or write that waits. Any thread may call it. */
         void cut() {
-            try {
-                plain.close();
-            } catch (IOException _) {
-                // Every call has its answer or its failure.
-            }
+            Dialer.cut(plain);
         }
     }
 }

@@ -26,7 +26,6 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.canary.Canaries;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
-import dev.stator.server.config.Functions;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -76,6 +75,7 @@ import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.transport.Transport;
+import dev.stator.server.triggers.FunctionCatalog;
 import dev.stator.server.triggers.Triggers;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
@@ -106,6 +106,7 @@ final class NodeProcess implements RunningServer {
     private final long startedNanos = System.nanoTime();
     private final NodeConfig config;
     private final Settings settings;
+    private final FunctionCatalog functions;
     private final int processors;
     private final MemoryBudget memory;
     private final NodeSecurity security;
@@ -152,11 +153,15 @@ final class NodeProcess implements RunningServer {
             throws StartException, InterruptedException {
         this.clocks = clocks;
         this.processors = processors;
+        // Only a router calls functions, so no other node needs their files.
+        this.functions =
+                new FunctionCatalog(
+                        config.self().roles().has(NodeRole.ROUTER)
+                                ? config.settings()
+                                : Settings.NONE);
         this.memory =
                 ProcessMemory.budget(1, config.self().roles().hostReplicas())
-                        .withFunctions(
-                                config.self().roles().has(NodeRole.ROUTER)
-                                        && !Functions.of(config.settings()).isEmpty())
+                        .withFunctions(functions.mayHaveFunctions())
                         .withPeers(
                                 config.self().roles().has(NodeRole.ROUTER)
                                         && config.settings().has(Setting.PEERS));
@@ -326,12 +331,7 @@ final class NodeProcess implements RunningServer {
         });
         if (config.self().roles().has(NodeRole.ROUTER)) {
             Triggers part =
-                    new Triggers(
-                            Functions.of(settings),
-                            buckets,
-                            memory,
-                            levels::inForce,
-                            own::ofTriggers);
+                    new Triggers(functions, buckets, memory, levels::inForce, own::ofTriggers);
             parts.push(part);
             parts.push(part::handOver);
             triggers = Optional.of(part);
@@ -360,8 +360,7 @@ final class NodeProcess implements RunningServer {
                         levels::inForce,
                         memory)
                 .across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS))
-                .offering(
-                        Functions.of(settings), buckets, () -> triggers.ifPresent(Triggers::look));
+                .offering(functions, buckets, () -> triggers.ifPresent(Triggers::look));
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {

@@ -45,8 +45,9 @@ public final class Seed {
      * Makes what is not there yet, and loads its items. Triggers come last.
      *
      * @param hasFunction whether the seed's account may invoke a function of that name
+     * @param queues the ARNs of that account's queues
      */
-    public void load(Predicate<String> hasFunction)
+    public void load(Predicate<String> hasFunction, List<String> queues)
             throws IOException, InterruptedException, SeedException {
         try {
             SeedFolder folder = new SeedFolder(directory, report);
@@ -59,7 +60,7 @@ public final class Seed {
                     load(table, folder.sources(table.name()));
                 }
             }
-            new SeedTriggers(calls, notes, hasFunction, report).create(folder);
+            new SeedTriggers(calls, notes, hasFunction, queues, report).create(folder);
         } catch (UnreadableFileException e) {
             throw new SeedException(e.withoutFlags());
         }

@@ -18,9 +18,14 @@ import java.util.function.Predicate;
  * Creates the triggers of a seed, each once.
  *
  * @param hasFunction whether the seed's account may invoke a function of that name
+ * @param queues the ARNs of that account's queues
  */
 record SeedTriggers(
-        LocalCalls calls, SeedNotes notes, Predicate<String> hasFunction, Consumer<String> report) {
+        LocalCalls calls,
+        SeedNotes notes,
+        Predicate<String> hasFunction,
+        List<String> queues,
+        Consumer<String> report) {
     private static final long POLL_MILLIS = 20;
     private static final int POLLS_MAX = 1_500;
 
@@ -31,7 +36,7 @@ record SeedTriggers(
             if (notes.isDone(trigger.name())) {
                 tell(trigger, "seeded by an earlier start");
             } else if (hasFunction.test(trigger.function())) {
-                create(trigger, folder).ifPresent(created::add);
+                create(withQueue(trigger), folder).ifPresent(created::add);
             } else {
                 leaveOut(
                         trigger,
@@ -49,6 +54,29 @@ record SeedTriggers(
         if (!created.isEmpty()) {
             report.accept("some triggers are still being created");
         }
+    }
+
+    /** Without the exact ARN, the name decides: a template's region and account are seldom ours. */
+    private TriggerDefinition withQueue(TriggerDefinition trigger) {
+        String wanted = trigger.queue().orElse(null);
+        if (wanted == null) {
+            return trigger;
+        }
+        String name = wanted.substring(wanted.lastIndexOf(':') + 1);
+        List<String> found =
+                queues.contains(wanted)
+                        ? List.of(wanted)
+                        : queues.stream().filter(arn -> arn.endsWith(":" + name)).toList();
+        if (found.size() == 1) {
+            return trigger.sendingTo(found.getFirst());
+        }
+        report.accept(
+                "%s: DestinationConfig is left out: the key 'queues' gives the seed's account %s named %s"
+                        .formatted(
+                                trigger.origin(),
+                                found.isEmpty() ? "no queue" : "several queues",
+                                Shown.text(name)));
+        return trigger;
     }
 
     /** Returns the UUID of the new mapping. */

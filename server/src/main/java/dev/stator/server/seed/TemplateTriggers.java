@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -87,16 +88,24 @@ final class TemplateTriggers {
                 return;
             }
             String function =
-                    owner.isPresent() ? nameOf(owner.get()) : function(properties.path(FUNCTION));
+                    owner.isPresent()
+                            ? nameOf(owner.get(), FUNCTION)
+                            : function(properties.path(FUNCTION));
             ObjectNode members = Template.only(OF_TRIGGER, properties, "", notes);
             members.remove(List.of(SOURCE, "Stream", FUNCTION));
-            if (members.has("DestinationConfig") && !isBucket(members.path("DestinationConfig"))) {
+            JsonNode destination = members.at("/DestinationConfig/OnFailure/Destination");
+            Optional<String> queue = queue(destination);
+            if (members.has("DestinationConfig")
+                    && !textOrEmpty(destination).matches("arn:[^:]*:s3:.*")) {
                 members.remove("DestinationConfig");
-                notes.accept("DestinationConfig is left out: it is not the ARN of a bucket");
+                if (queue.isEmpty()) {
+                    notes.accept(
+                            "DestinationConfig is left out: it is not the ARN of a bucket or a queue");
+                }
             }
             if (intrinsics.resolve(members, notes) instanceof ObjectNode resolved) {
                 Template.restoreTypes(resolved);
-                found.add(new TriggerDefinition(origin, table.get(), function, resolved));
+                found.add(new TriggerDefinition(origin, table.get(), function, resolved, queue));
             }
         } catch (UnresolvedException | SeedException e) {
             notes.accept("the trigger is left out: " + e.getMessage());
@@ -120,24 +129,50 @@ final class TemplateTriggers {
                                 FUNCTION_TYPE
                                         .matcher(resources.path(it).path("Type").asString(""))
                                         .matches());
-        return id.isPresent() ? nameOf(id.get()) : text(value);
+        return id.isPresent() ? nameOf(id.get(), FUNCTION) : text(value);
     }
 
-    /** A function without a known name has its logical id, by which SAM's tools invoke it. */
-    private String nameOf(String id) throws SeedException {
-        try {
-            String name = text(resources.path(id).path("Properties").path(FUNCTION));
-            return name.isEmpty() ? id : name;
-        } catch (UnresolvedException e) {
-            return id;
+    /**
+     * A resource without a known name has its logical id, by which SAM's tools invoke a function.
+     */
+    private String nameOf(String id, String property) throws SeedException {
+        String name = textOrEmpty(resources.path(id).path("Properties").path(property));
+        return name.isEmpty() ? id : name;
+    }
+
+    /** Returns the ARN of a queue, or its name where only a deployment knows the rest. */
+    private Optional<String> queue(JsonNode destination) throws SeedException {
+        Optional<String> id =
+                resourceIn(destination)
+                        .filter(it ->
+                                resources
+                                        .path(it)
+                                        .path("Type")
+                                        .asString("")
+                                        .equals("AWS::SQS::Queue"));
+        if (id.isPresent()) {
+            return Optional.of(nameOf(id.get(), "QueueName"));
         }
+        String arn = textOrEmpty(destination);
+        String pattern = destination.path("Fn::Sub").asString("");
+        if (arn.isEmpty() && pattern.contains(":sqs:")) {
+            String name =
+                    textOrEmpty(
+                            JsonNodeFactory.instance
+                                    .objectNode()
+                                    .put(
+                                            "Fn::Sub",
+                                            pattern.substring(pattern.lastIndexOf(':') + 1)));
+            return Optional.of(name).filter(it -> it.matches("[\\w.-]+"));
+        }
+        return Optional.of(arn).filter(it -> it.matches("arn:[^:]*:sqs:.*"));
     }
 
-    private boolean isBucket(JsonNode config) throws SeedException {
+    private String textOrEmpty(JsonNode value) throws SeedException {
         try {
-            return text(config.path("OnFailure").path("Destination")).matches("arn:[^:]*:s3:.*");
+            return text(value);
         } catch (UnresolvedException e) {
-            return false;
+            return "";
         }
     }
 

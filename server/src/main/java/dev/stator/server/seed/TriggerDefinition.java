@@ -15,8 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param origin the file that declares it, for messages
  * @param members of CreateEventSourceMapping
+ * @param queue the ARN or the name of a template's failure queue, which the server may lack
  */
-record TriggerDefinition(String origin, String table, String function, ObjectNode members) {
+record TriggerDefinition(
+        String origin, String table, String function, ObjectNode members, Optional<String> queue) {
     static final String SOURCE = "EventSourceArn";
     static final String FUNCTION = "FunctionName";
 
@@ -31,12 +33,20 @@ record TriggerDefinition(String origin, String table, String function, ObjectNod
     static TriggerDefinition ofRequest(String origin, ObjectNode request) {
         String source = request.path(SOURCE).asString("");
         String function = request.path(FUNCTION).asString("");
-        return new TriggerDefinition(origin, tableOf(source).orElse(source), function, request);
+        return new TriggerDefinition(
+                origin, tableOf(source).orElse(source), function, request, Optional.empty());
     }
 
     /** Returns what tells it from the other triggers. No table has such a name. */
     String name() {
         return table + " to " + function;
+    }
+
+    /** Returns it with this failure destination. */
+    TriggerDefinition sendingTo(String queueArn) {
+        ObjectNode more = members.deepCopy();
+        more.putObject("DestinationConfig").putObject("OnFailure").put("Destination", queueArn);
+        return new TriggerDefinition(origin, table, function, more, Optional.empty());
     }
 
     ApiRequest request(String streamArn) {

@@ -5,6 +5,7 @@ import dev.stator.core.triggers.FunctionPort.FailedBatch;
 import dev.stator.core.triggers.Mapping;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -18,7 +19,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /**
- * The object that Lambda writes to a bucket for a batch that is given up.
+ * What Lambda writes to a bucket, or sends to a queue, for a batch that is given up.
  *
  * @param id is random and ends the key, so that no other object is replaced
  */
@@ -37,7 +38,7 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
     }
 
     private int sizeBytes() {
-        int size = withoutPayload().length;
+        int size = describe(true).length;
         for (byte[] part : LambdaEvent.partsOf(batch.records())) {
             for (byte next : part) {
                 size += needsEscape(next) ? 2 : 1;
@@ -48,7 +49,7 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
 
     /** The payload is the event as a string. It is written in place, since it may have 6 MB. */
     byte[] content() {
-        byte[] frame = withoutPayload();
+        byte[] frame = describe(true);
         int end = frame.length - "\"}".length();
         ByteBuffer content = ByteBuffer.allocate(sizeBytes()).put(frame, 0, end);
         List<byte[]> event = LambdaEvent.partsOf(batch.records());
@@ -68,7 +69,12 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
         return next == '"' || next == '\\';
     }
 
-    private byte[] withoutPayload() {
+    /** A queue is told where the records are in the stream, and does not get them. */
+    String message() {
+        return new String(describe(false), StandardCharsets.UTF_8);
+    }
+
+    private byte[] describe(boolean endsWithEmptyPayload) {
         boolean isExhausted = batch.reason() == FailedBatch.Reason.RETRIES_EXHAUSTED;
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -95,7 +101,9 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
             out.writeStringProperty("version", "1.0");
             out.writeStringProperty("timestamp", time.truncatedTo(ChronoUnit.MILLIS).toString());
             writeBatchInfo(out);
-            out.writeStringProperty("payload", "");
+            if (endsWithEmptyPayload) {
+                out.writeStringProperty("payload", "");
+            }
             out.writeEndObject();
         }
         return text.toByteArray();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.server.outbound.ClientConnection;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,8 +13,10 @@ import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -37,6 +38,11 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
     private static final int TOKEN_LENGTH_MAX = 4_096;
     private static final int PEEK_BYTES = 128;
     private static final String BYTE_ORDER_MARK = "\357\273\277";
+
+    private static final String ERROR_HEADER = "X-Amz-Function-Error";
+
+    /** A runtime that streams its answer reports a late error so. */
+    private static final String ERROR_TRAILER = "Lambda-Runtime-Function-Error-Type";
 
     private static final String ERROR_TYPE = "\"errorType";
     private static final String ERROR_MESSAGE = "\"errorMessage";
@@ -68,6 +74,7 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
     private boolean hasErrorType;
     private boolean hasErrorMessage;
     private boolean isUnreadable;
+    private @Nullable Invocation refusal;
 
     /** Whether the body is empty, or has the form of a partial batch response. */
     private boolean isValid = true;
@@ -80,10 +87,11 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
 
     @Override
     public Invocation read(int status, HttpHeaders headers, InputStream body) throws IOException {
-        if (status == HttpResponseStatus.TOO_MANY_REQUESTS.code()
-                || (status == HttpResponseStatus.NOT_FOUND.code() && isInvokeRoute)) {
-            return new Invocation.NotStarted(
-                    "the function's endpoint answered with status " + status);
+        if (meansNotStarted(status)) {
+            refusal =
+                    new Invocation.NotStarted(
+                            "the function's endpoint answered with status " + status);
+            return refusal;
         }
         if (!HttpStatusClass.SUCCESS.contains(status)) {
             return new Invocation.Failed(
@@ -93,7 +101,7 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
                                     ? ", and redirects are not followed"
                                     : ""));
         }
-        if (headers.contains("X-Amz-Function-Error")) {
+        if (headers.contains(ERROR_HEADER)) {
             return FUNCTION_ERROR;
         }
         if (!headers.get("Content-Encoding", "identity").equalsIgnoreCase("identity")) {
@@ -111,6 +119,29 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
         scan(watched);
         watched.transferTo(OutputStream.nullOutputStream());
         return outcome(watched);
+    }
+
+    /**
+     * On the invoke route, a function that has run gets status 200 even if it fails. Elsewhere the
+     * status may be the function's own, so only those of proxies and throttles count.
+     */
+    private boolean meansNotStarted(int status) {
+        return switch (status) {
+            case 429, 502, 503 -> true;
+            case 401, 403, 404 -> isInvokeRoute;
+            default -> isInvokeRoute && HttpStatusClass.SERVER_ERROR.contains(status);
+        };
+    }
+
+    /** Returns the outcome if the status said that the function has not started. */
+    Optional<Invocation> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    @Override
+    public Invocation withTrailers(Invocation answer, HttpHeaders trailers) {
+        boolean hasError = trailers.contains(ERROR_HEADER) || trailers.contains(ERROR_TRAILER);
+        return hasError && refusal == null ? FUNCTION_ERROR : answer;
     }
 
     private Invocation outcome(WatchedBody body) {

@@ -3,16 +3,12 @@ package dev.stator.server.triggers;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.model.Bytes;
-import dev.stator.server.config.Credential;
 import dev.stator.server.config.FunctionEntry;
 import dev.stator.server.outbound.ClientConnection;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.net.SocketTimeoutException;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedList;
 import java.util.List;
@@ -21,11 +17,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.http.ContentStreamProvider;
-import software.amazon.awssdk.http.SdkHttpMethod;
-import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
-import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /**
  * One invocation of a function. It blocks, and so runs on a virtual thread. It lets go of each
@@ -34,7 +25,7 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 final class FunctionCall implements ClientConnection.Upload {
     private static final int SEND_BUFFER_BYTES = 128 << 10;
     private static final Pattern INVOKE_ROUTE =
-            Pattern.compile(".*/2015-03-31/functions/[^/]+/invocations");
+            Pattern.compile(".*/2015-03-31/functions/[^/]+/invocations/?");
     private static final Map<String, String> HEADERS =
             Map.of("Content-Type", "application/json", "X-Amz-Invocation-Type", "RequestResponse");
     private static final Invocation CUT_OFF =
@@ -121,7 +112,8 @@ final class FunctionCall implements ClientConnection.Upload {
             thread = Thread.currentThread();
         }
         Map<String, String> headers = new TreeMap<>(HEADERS);
-        function.signingKey().ifPresent(key -> sign(key, headers));
+        new CallSignature(function.target(), "lambda", mapping.region())
+                .addTo(headers, unsentParts());
         headers.put("Accept-Encoding", "identity"); // It is not signed, since proxies change it.
         if (mapping.settings().retriesMax() == 0) {
             // A kept connection may be closed just as the only attempt is sent.
@@ -131,18 +123,26 @@ final class FunctionCall implements ClientConnection.Upload {
         connection.probe();
         FunctionAnswer answer =
                 new FunctionAnswer(
-                        INVOKE_ROUTE.matcher(function.url().getRawPath()).matches(),
+                        INVOKE_ROUTE.matcher(function.target().url().getRawPath()).matches(),
                         mapping.settings().reportsItemFailures(),
                         records);
         try {
-            return connection.post(headers, this, answer);
+            Invocation outcome = connection.post(headers, this, answer);
+            if (outcome instanceof Invocation.NotStarted(String cause)) {
+                connection.avoidAddress();
+                details.accept(cause);
+            }
+            return outcome;
         } catch (IOException e) {
             if (isCutOff()) {
                 return CUT_OFF;
             }
             details.accept(e.toString());
             if (!connection.hasConnected()) {
-                return new Invocation.NotStarted("the function is unreachable");
+                return new Invocation.NotStarted(Unreached.causeOf("the function", e));
+            }
+            if (answer.refusal().isPresent()) {
+                return answer.refusal().get(); // Only the body of the refusal is broken.
             }
             return new Invocation.Failed(
                     switch (e) {
@@ -152,35 +152,15 @@ final class FunctionCall implements ClientConnection.Upload {
                                         + " s";
                         case ClientConnection.TooLongException _ ->
                                 "the function's answer is larger than 6 MiB";
+                        case ClientConnection.HeadersTooLongException _ ->
+                                "the headers of the function's answer are larger than 64 KiB";
                         default ->
                                 "the function closed the connection, or its answer is not valid HTTP";
                     });
         }
     }
 
-    private void sign(Credential key, Map<String, String> headers) {
-        List<byte[]> event;
-        synchronized (this) {
-            event = List.copyOf(parts);
-        }
-        SdkHttpRequest.Builder request =
-                SdkHttpRequest.builder().method(SdkHttpMethod.POST).uri(function.url());
-        headers.forEach(request::putHeader);
-        ContentStreamProvider body =
-                () ->
-                        new SequenceInputStream(
-                                Collections.enumeration(
-                                        event.stream().map(ByteArrayInputStream::new).toList()));
-        AwsV4HttpSigner.create()
-                .sign(signing ->
-                        signing.identity(
-                                        AwsCredentialsIdentity.create(
-                                                key.accessKeyId(), key.secretAccessKey()))
-                                .request(request.build())
-                                .payload(body)
-                                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "lambda")
-                                .putProperty(AwsV4HttpSigner.REGION_NAME, mapping.region()))
-                .request()
-                .forEachHeader((name, values) -> headers.put(name, values.getFirst()));
+    private synchronized List<byte[]> unsentParts() {
+        return List.copyOf(parts);
     }
 }

@@ -5,14 +5,16 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.interchange.Shown;
 import dev.stator.model.Bytes;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.FunctionEntry;
-import dev.stator.server.config.Functions;
+import dev.stator.server.config.QueueEntry;
 import dev.stator.server.outbound.ClientConnection;
+import dev.stator.server.triggers.FunctionCatalog.Reached;
 import dev.stator.storage.archive.objects.StoreCalls;
 import dev.stator.storage.transfer.Bucket;
 import dev.stator.storage.transfer.BucketException;
@@ -57,7 +59,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private static final int LOGGED_LENGTH_MAX = 300;
     private static final String INTERNAL_ERROR = "internal error; see the server's log";
 
-    private final Functions functions;
+    private final FunctionCatalog functions;
     private final Optional<Buckets> buckets;
     private final ScheduledExecutorService loop;
     private final AtomicInteger running = new AtomicInteger();
@@ -66,12 +68,15 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final List<Idle> idle = new ArrayList<>();
     private final ParsedFilters filters = new ParsedFilters();
 
-    /** The functions and buckets of which a failure was logged lately. */
+    /** The functions, buckets and queues of which a failure was logged lately. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    private record Idle(String function, ClientConnection connection, ScheduledFuture<?> closing) {}
+    private record Idle(
+            Reached<FunctionEntry> function,
+            ClientConnection connection,
+            ScheduledFuture<?> closing) {}
 
-    Invoker(Functions functions, Optional<Buckets> buckets, ScheduledExecutorService loop) {
+    Invoker(FunctionCatalog functions, Optional<Buckets> buckets, ScheduledExecutorService loop) {
         this.functions = functions;
         this.buckets = buckets;
         this.loop = loop;
@@ -79,9 +84,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     @Override
     public OptionalInt concurrency(String accountId, String functionName) {
-        return functions.find(accountId, functionName).stream()
-                .mapToInt(FunctionEntry::concurrency)
-                .findFirst();
+        return functions.concurrency(accountId, functionName);
     }
 
     @Override
@@ -93,8 +96,8 @@ final class Invoker implements FunctionPort, AutoCloseable {
     public int callBytes(Mapping mapping) {
         boolean isEncrypted =
                 functions
-                        .find(mapping.accountId(), mapping.settings().functionName())
-                        .filter(function -> function.url().getScheme().equals("https"))
+                        .function(mapping.accountId(), mapping.settings().functionName())
+                        .filter(function -> function.entry().target().isEncrypted())
                         .isPresent();
         return CALL_BYTES + (isEncrypted ? TLS_BYTES : 0);
     }
@@ -103,38 +106,41 @@ final class Invoker implements FunctionPort, AutoCloseable {
     public Runnable invoke(
             Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then) {
         String name = mapping.settings().functionName();
-        FunctionEntry function = functions.find(mapping.accountId(), name).orElse(null);
+        Reached<FunctionEntry> function =
+                functions.function(mapping.accountId(), name).orElse(null);
         if (function == null) {
             inLoop(() -> then.accept(new Invocation.NotStarted("the function is not configured")));
             return () -> {};
         }
-        FunctionCall call = new FunctionCall(function, mapping, records, () -> inLoop(sent));
+        FunctionCall call =
+                new FunctionCall(function.entry(), mapping, records, () -> inLoop(sent));
         ClientConnection connection = connectionTo(function);
         start(
                 () -> call.run(connection, details -> log("function " + name, details)),
                 new Invocation.Failed(INTERNAL_ERROR),
                 outcome -> {
-                    keep(name, connection);
+                    keep(function, connection);
                     then.accept(outcome);
                 });
         return call::cutOff;
     }
 
-    private ClientConnection connectionTo(FunctionEntry function) {
+    /** A connection from before a reload is not used again, since its trust may have ended. */
+    private ClientConnection connectionTo(Reached<FunctionEntry> function) {
         for (int i = idle.size() - 1; i >= 0; i--) {
-            if (idle.get(i).function.equals(function.name())) {
+            if (idle.get(i).function.equals(function)) {
                 idle.get(i).closing.cancel(false);
                 return idle.remove(i).connection;
             }
         }
         return new ClientConnection(
-                function.url(),
-                ClientConnection.Route.EXTERNAL,
-                function.timeout(),
+                CallSignature.urlOf(function.entry().target()),
+                function.dialer(),
+                function.entry().timeout(),
                 FunctionAnswer.BYTES_MAX);
     }
 
-    private void keep(String function, ClientConnection connection) {
+    private void keep(Reached<FunctionEntry> function, ClientConnection connection) {
         if (idle.size() == IDLE_CONNECTIONS_MAX) {
             closeOldest();
         }
@@ -153,12 +159,27 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     @Override
     public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
-        String bucket = mapping.settings().failureBucket().orElseThrow();
         FailureRecord record = new FailureRecord(mapping, batch, Instant.now(), UUID.randomUUID());
+        FailureDestination destination = mapping.settings().failureDestination().orElseThrow();
         start(
-                () -> abortingAfter(BUCKET_CALL_MAX, loop, () -> write(bucket, record)),
+                () ->
+                        switch (destination) {
+                            case FailureDestination.Bucket(String name) ->
+                                    abortingAfter(BUCKET_CALL_MAX, loop, () -> write(name, record));
+                            case FailureDestination.Queue(String arn) -> send(arn, record);
+                        },
                 Optional.of(INTERNAL_ERROR),
                 then);
+    }
+
+    private Optional<String> send(String arn, FailureRecord record) {
+        Reached<QueueEntry> queue = functions.queue(record.mapping().accountId(), arn).orElse(null);
+        if (queue == null) {
+            return Optional.of(
+                    "the key 'queues' of the server's configuration does not give the queue to this account");
+        }
+        return new QueueCall(queue.entry(), queue.dialer(), record.message())
+                .run(details -> log("queue " + queue.entry().queue().name(), details));
     }
 
     /**
@@ -227,7 +248,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         }
     }
 
-    /** Logs one failure a minute of each function and bucket. Any thread may call it. */
+    /** Logs one failure a minute of each subject. Any thread may call it. */
     private void log(String subject, String details) {
         if (!threads.isShutdown() && logged.add(subject)) {
             LOG.warn(

@@ -11,7 +11,7 @@ import dev.stator.core.triggers.TriggerConsumer;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.Functions;
+import dev.stator.server.config.FileWatch;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.runtime.ConsumerLoop;
@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,8 @@ public final class Triggers implements AutoCloseable {
     private static final long STOP_POLL_MILLIS = 100;
 
     private final ConsumerLoop loop;
-    private final Functions functions;
+    private final FunctionCatalog functions;
+    private final Optional<FileWatch> watch;
     private final Optional<Buckets> buckets;
     private final long memoryBytes;
 
@@ -63,12 +65,13 @@ public final class Triggers implements AutoCloseable {
      * @param router returns the ports, by region, of a router that runs on the given loop
      */
     public Triggers(
-            Functions functions,
+            FunctionCatalog functions,
             Optional<Buckets> buckets,
             MemoryBudget memory,
             IntSupplier featureLevel,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.functions = functions;
+        this.watch = functions.watch();
         this.buckets = buckets;
         this.memoryBytes = memory.triggerBytes();
         this.loop = new ConsumerLoop("triggers", featureLevel, router);
@@ -77,7 +80,8 @@ public final class Triggers implements AutoCloseable {
 
     public void start() {
         isStarted = true;
-        if (functions.isEmpty()) {
+        watch.ifPresent(FileWatch::start);
+        if (!functions.mayHaveFunctions()) {
             loop.timer()
                     .scheduleWithFixedDelay(
                             this::search, SEARCH_EVERY_SECONDS, SEARCH_EVERY_SECONDS, SECONDS);
@@ -126,7 +130,8 @@ public final class Triggers implements AutoCloseable {
     }
 
     public List<Condition> conditions() {
-        return report().conditions();
+        return Stream.concat(report().conditions().stream(), functions.conditions().stream())
+                .toList();
     }
 
     /** Returns the previous report if the loop is busy or has ended. */
@@ -177,6 +182,7 @@ public final class Triggers implements AutoCloseable {
     /** Cuts the running calls off. Call it once. */
     @Override
     public void close() {
+        watch.ifPresent(FileWatch::close);
         loop.close(() -> Optional.ofNullable(running).ifPresent(parts -> parts.invoker.close()));
     }
 }

@@ -68,7 +68,8 @@ class ConfigFileTest {
                  archiveEndpoint: 'http://a', archiveProfile: p, archiveRegion: r, archiveAddressing: host,
                  archiveKeyFile: k, archiveSpool: 64, bucketStore: b, bucketProfile: p, bucketRegion: r,
                  bucketAddressing: host, buckets: [{name: abc, accounts: '123456789012'}],
-                 functions: [{name: f, url: 'http://a', accounts: '123456789012'}], lambdaEndpoint: 'http://a'}
+                 functions: [{name: f, url: 'http://a', accounts: '123456789012'}], lambdaEndpoint: 'http://a',
+                 queues: [{arn: 'arn:aws:sqs:r:123456789012:q', url: 'http://a', accounts: '123456789012'}]}
                 """;
         String second =
                 "{archiveSize: 64, policyMode: log, credentials: [{accessKeyId: a, secretAccessKey: b}]}";
@@ -79,7 +80,7 @@ class ConfigFileTest {
                 "{credentials: [{accessKeyId: a, secretAccessKey: b}], iamRoles: [], issuers: [], sessionKeys: {current: %s}}"
                         .formatted("a".repeat(64));
         List<Settings> read =
-                Stream.of(first, second, third, ofRoles, "{regions: [a, b]}")
+                Stream.of(first, second, third, ofRoles, "{regions: [a, b], functionsFile: f.yaml}")
                         .map(text ->
                                 ConfigFile.parse(text, dir.resolve("s.yaml"))
                                         .embedded(Settings.NONE)

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,8 +108,30 @@ class SeedTriggersTest {
         assertThat(triggers.getFirst().members())
                 .hasToString(
                         "{\"BatchSize\":10,\"MaximumRecordAgeInSeconds\":-1,\"BisectBatchOnFunctionError\":true}");
-        assertThat(String.join("\n", said))
-                .contains("no use for it: KmsKeyArn", "DestinationConfig is left out");
+        assertThat(String.join("\n", said)).contains("no use for it: KmsKeyArn");
+        assertThat(triggers.getFirst().queue()).contains("Queue");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    arn:aws:sqs:r:1:failed | arn:aws:sqs:r:1:failed
+                    !Sub arn:aws:sqs:${AWS::Region}:${AWS::AccountId}:failed | failed
+                    !Sub arn:aws:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName} |
+                    arn:aws:sns:r:1:failed |
+                    """)
+    void aDestinationNamesAQueueOrIsLeftOutWithANote(String destination, @Nullable String queue)
+            throws Exception {
+        String config = "      DestinationConfig:\n        OnFailure:\n          Destination: ";
+        TriggerDefinition trigger =
+                read(MAPPING.formatted("!GetAtt Table.StreamArn", "f") + config + destination)
+                        .getFirst();
+
+        assertThat(trigger.queue().orElse(null)).isEqualTo(queue);
+        assertThat(String.join("\n", said).contains("DestinationConfig is left out"))
+                .isEqualTo(queue == null);
     }
 
     @Test

@@ -76,9 +76,15 @@ class FunctionAnswerTest {
         "202,Succeeded,Succeeded",
         "204,Succeeded,Succeeded",
         "307,Failed,Failed",
+        "400,Failed,Failed",
+        "401,NotStarted,Failed",
+        "403,NotStarted,Failed",
         "404,NotStarted,Failed",
         "429,NotStarted,NotStarted",
-        "500,Failed,Failed"
+        "500,NotStarted,Failed",
+        "502,NotStarted,NotStarted",
+        "503,NotStarted,NotStarted",
+        "504,NotStarted,Failed"
     })
     void theStatusDecides(int status, String ofInvokeRoute, String ofOtherUrl) throws IOException {
         assertThat(outcome(status, true, true, "")).isEqualTo(ofInvokeRoute);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.model.Bytes;
+import dev.stator.server.config.CallTarget;
 import dev.stator.server.config.FunctionEntry;
 import dev.stator.server.outbound.ClientConnection;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,14 +37,16 @@ class FunctionCallTest {
     private final FunctionEntry function =
             new FunctionEntry(
                     "f",
-                    URI.create("http://127.0.0.1:" + peer.getLocalPort()),
+                    CallTarget.at(URI.create("http://127.0.0.1:" + peer.getLocalPort())),
                     List.of(),
                     1,
-                    Duration.ofSeconds(30),
-                    Optional.empty());
+                    Duration.ofSeconds(30));
     private final ClientConnection connection =
             new ClientConnection(
-                    function.url(), ClientConnection.Route.EXTERNAL, function.timeout(), 100);
+                    function.target().url(),
+                    ClientConnection.Route.EXTERNAL,
+                    function.timeout(),
+                    100);
     private final AtomicInteger events = new AtomicInteger();
     private final CompletableFuture<Boolean> sent = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -79,6 +81,29 @@ class FunctionCallTest {
     private FunctionCall callOf(Mapping mapping, int bytes) {
         return new FunctionCall(
                 function, mapping, List.of(Bytes.wrap(new byte[bytes])), () -> sent.complete(true));
+    }
+
+    @Test
+    void headersMayHave64KibAndATrailerMayReportAnError() {
+        String chunked = "HTTP/1.1 200 OK\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n";
+        answer(chunked + "X-Long: " + "a".repeat(60_000) + "\r\n\r\n0\r\nX-Sum: 1\r\n\r\n");
+        assertThat(call()).isEqualTo(new Invocation.Succeeded());
+
+        answer(chunked + "X-Long: " + "a".repeat(66_000) + "\r\n\r\n0\r\n\r\n");
+        assertThat(call().toString()).contains("Failed", "64 KiB");
+
+        for (String trailer :
+                List.of("X-Amz-Function-Error", "Lambda-Runtime-Function-Error-Type")) {
+            answer(chunked + "\r\n0\r\n" + trailer + ": Error\r\n\r\n");
+            assertThat(call()).isEqualTo(new Invocation.Failed("the function returned an error"));
+        }
+    }
+
+    @Test
+    void aRefusalWithABrokenBodyUsesNoRetry() {
+        answer("HTTP/1.1 503 Down\r\nContent-Length: 9\r\n\r\nhalf");
+
+        assertThat(call()).isInstanceOf(Invocation.NotStarted.class);
     }
 
     @Test
@@ -207,7 +232,7 @@ class FunctionCallTest {
 
     @Test
     void interimAnswersCountTowardsTheBound() {
-        answer("HTTP/1.1 100 Continue\r\n\r\n".repeat(4_000) + OK);
+        answer("HTTP/1.1 100 Continue\r\n\r\n".repeat(8_000) + OK);
 
         assertThat(call())
                 .isEqualTo(new Invocation.Failed("the function's answer is larger than 6 MiB"));

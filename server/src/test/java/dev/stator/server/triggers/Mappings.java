@@ -1,6 +1,7 @@
 package dev.stator.server.triggers;
 
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.core.triggers.MappingSettings;
 import dev.stator.core.wire.StreamName;
@@ -39,7 +40,7 @@ final class Mappings {
                         false,
                         true,
                         List.of(patterns),
-                        Optional.of("failed")),
+                        Optional.of(new FailureDestination.Bucket("failed"))),
                 1);
     }
 

@@ -3,6 +3,7 @@ package dev.stator.simulator.workload;
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.core.triggers.Mapping.StartingPosition;
 import dev.stator.core.triggers.MappingProgress;
@@ -252,7 +253,7 @@ public final class TriggerClient {
                     random.nextBoolean(),
                     random.nextBoolean(),
                     List.of(),
-                    Optional.of("failures"));
+                    Optional.of(new FailureDestination.Bucket("failures")));
         }
 
         private <T> T any(List<T> values) {

@@ -134,8 +134,8 @@ final class UpgradeCheck implements AutoCloseable {
         if (health.isUnhealthy()) {
             throw new NotYetException(health.problemLines());
         }
-        if (!health.invalidCredentials().isEmpty()) {
-            throw new NotYetException(health.invalidCredentials());
+        if (!health.invalidFiles().isEmpty()) {
+            throw new NotYetException(health.invalidFiles());
         }
         return health;
     }

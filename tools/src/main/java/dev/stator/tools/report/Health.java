@@ -41,6 +41,10 @@ import tools.jackson.core.json.JsonFactory;
  * open finding, and must keep up.
  */
 public final class Health {
+    /** The alarms about files without which a node does not start, and what those files hold. */
+    private static final Map<String, String> INVALID_FILES =
+            Map.of("CredentialsInvalid", "credentials", "FunctionsInvalid", "functions");
+
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final int REPLICAS = 3;
 
@@ -63,7 +67,7 @@ public final class Health {
     private final Set<Problem> flawed = new HashSet<>();
 
     private final List<String> remarks = new ArrayList<>();
-    private List<String> invalidCredentials = List.of();
+    private List<String> invalidFiles = List.of();
     private long partitions;
 
     /** The age of the oldest verification; empty if no partition was verified yet. */
@@ -225,20 +229,22 @@ public final class Health {
     }
 
     public void add(WatchCall.Alarms fired) {
-        invalidCredentials =
+        invalidFiles =
                 fired.alarms().stream()
-                        .filter(alarm -> alarm.name().equals("CredentialsInvalid"))
+                        .filter(alarm -> INVALID_FILES.containsKey(alarm.name()))
                         .map(alarm ->
-                                "the credentials of %s are invalid, so it could not start again: %s"
+                                "the %s of %s are invalid, so it could not start again: %s"
                                         .formatted(
-                                                String.join(", ", alarm.nodes()), alarm.message()))
+                                                INVALID_FILES.get(alarm.name()),
+                                                String.join(", ", alarm.nodes()),
+                                                alarm.message()))
                         .toList();
-        invalidCredentials.forEach(this::remark);
+        invalidFiles.forEach(this::remark);
     }
 
     /** Returns the remarks on nodes that would not come back from a restart. */
-    public List<String> invalidCredentials() {
-        return invalidCredentials;
+    public List<String> invalidFiles() {
+        return invalidFiles;
     }
 
     public boolean doAllNodesAnswer() {

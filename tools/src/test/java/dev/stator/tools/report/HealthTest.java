@@ -49,6 +49,29 @@ class HealthTest {
     }
 
     @Test
+    void anAlarmAboutTheFunctionsIsRemarkedOn() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        List<WatchCall.Alarm> alarms =
+                List.of(
+                        new WatchCall.Alarm(
+                                "FunctionsInvalid",
+                                "critical",
+                                "",
+                                "b",
+                                List.of("b"),
+                                0,
+                                Optional.empty(),
+                                "why",
+                                ""));
+
+        health.add(new WatchCall.Alarms(alarms, alarms, List.of()));
+
+        assertThat(health.invalidFiles())
+                .containsExactly(
+                        "the functions of b are invalid, so it could not start again: why");
+    }
+
+    @Test
     void anAlarmAboutTheCredentialsIsRemarkedOn() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         List<WatchCall.Alarm> alarms =
@@ -71,7 +94,7 @@ class HealthTest {
         assertThat(health.forPeople().lines().skip(1))
                 .containsExactly(
                         "note: the credentials of b are invalid, so it could not start again: why");
-        assertThat(health.invalidCredentials()).hasSize(1);
+        assertThat(health.invalidFiles()).hasSize(1);
     }
 
     @Test

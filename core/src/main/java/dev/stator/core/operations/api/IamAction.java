@@ -29,6 +29,7 @@ public record IamAction(String name) {
     public static final IamAction PUT_OBJECT = new IamAction("s3:PutObject");
     public static final IamAction GET_OBJECT = new IamAction("s3:GetObject");
     public static final IamAction LIST_BUCKET = new IamAction("s3:ListBucket");
+    public static final IamAction SEND_MESSAGE = new IamAction("sqs:SendMessage");
 
     /**
      * What a restore needs on its target, and a new replica in its region (developer guide, "Using

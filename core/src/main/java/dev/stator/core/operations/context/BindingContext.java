@@ -124,6 +124,7 @@ public abstract class BindingContext implements OperationContext {
                     IamResource.GlobalTable _,
                     IamResource.OfLambda _,
                     IamResource.Bucket _,
+                    IamResource.Queue _,
                     IamResource.Wildcard _ ->
                     null;
         };

@@ -14,6 +14,7 @@ public sealed interface IamResource
                 IamResource.GlobalTable,
                 IamResource.OfLambda,
                 IamResource.Bucket,
+                IamResource.Queue,
                 IamResource.Wildcard {
     /**
      * Returns the ARN that a policy has to match. The region of a request's own ARN is left out of
@@ -108,6 +109,14 @@ public sealed interface IamResource
         @Override
         public String toArn(String region, String callerAccountId) {
             return TableReference.arnPrefix("s3", region) + "::" + name;
+        }
+    }
+
+    /** A queue of SQS. The operator lists it by its ARN, whatever the caller's region is. */
+    record Queue(String arn) implements IamResource {
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return arn;
         }
     }
 

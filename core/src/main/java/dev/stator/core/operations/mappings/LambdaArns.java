@@ -2,9 +2,11 @@ package dev.stator.core.operations.mappings;
 
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.streams.StreamArns;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,7 +67,7 @@ final class LambdaArns {
     }
 
     static StreamName stream(String arn, OperationContext context) {
-        refuseOtherService(arn, "dynamodb", "EventSourceArn");
+        refuseOtherService(arn, List.of("dynamodb"), "EventSourceArn");
         try {
             return StreamArns.parse(arn, context);
         } catch (ApiException refused) {
@@ -77,26 +79,33 @@ final class LambdaArns {
         }
     }
 
-    /** Returns the bucket of a destination; empty for the empty text. */
-    static Optional<String> bucket(String arn) {
+    /** Returns empty for the empty text. */
+    static Optional<FailureDestination> destination(String arn) {
         if (arn.isEmpty()) {
             return Optional.empty();
         }
-        refuseOtherService(arn, "s3", "DestinationConfig");
-        Matcher parts = BUCKET.matcher(arn);
-        if (!parts.matches()) {
-            throw ApiException.validation(
-                    "DestinationConfig needs the ARN of a bucket, arn:aws:s3:::NAME, not " + arn);
+        refuseOtherService(arn, List.of("s3", "sqs"), "DestinationConfig");
+        Matcher bucket = BUCKET.matcher(arn);
+        if (bucket.matches()) {
+            return Optional.of(new FailureDestination.Bucket(bucket.group(1)));
         }
-        return Optional.of(parts.group(1));
+        Optional<String> problem = FailureDestination.Queue.problemOf(arn);
+        if (problem.isEmpty()) {
+            return Optional.of(new FailureDestination.Queue(arn));
+        }
+        throw ApiException.validation(
+                arn.contains(":sqs:")
+                        ? "DestinationConfig: " + problem.get()
+                        : "DestinationConfig needs the ARN of a bucket, arn:aws:s3:::NAME, or of a queue, not "
+                                + arn);
     }
 
-    private static void refuseOtherService(String arn, String supported, String member) {
+    private static void refuseOtherService(String arn, List<String> supported, String member) {
         Matcher service = SERVICE.matcher(arn);
-        if (service.lookingAt() && !service.group(1).equals(supported)) {
+        if (service.lookingAt() && !supported.contains(service.group(1))) {
             throw ApiException.validation(
                     "%s: the service %s is not supported by this server, only %s"
-                            .formatted(member, service.group(1), supported));
+                            .formatted(member, service.group(1), String.join(" and ", supported)));
         }
     }
 }

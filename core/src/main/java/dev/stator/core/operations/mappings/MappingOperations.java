@@ -164,7 +164,7 @@ final class MappingOperations {
         store.save(
                 Optional.empty(),
                 created,
-                outcome -> saved(outcome, created, new Described(created), again),
+                outcome -> saved(outcome, created, described(created), again),
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
                         table.create(awaitTable, _ -> awaitTable.run()); // Another may be first.
@@ -175,7 +175,24 @@ final class MappingOperations {
     }
 
     void get(String uuid) {
-        find(uuid, RequestKeys.NONE, found -> context.answer(new Described(found)));
+        find(uuid, RequestKeys.NONE, found -> context.answer(described(found)));
+    }
+
+    private Described described(StoredMapping stored) {
+        MappingSettings settings = stored.mapping().settings();
+        int factor = settings.parallelizationFactor();
+        int calls =
+                context.triggerRules()
+                        .concurrency()
+                        .apply(context.accountId(), settings.functionName())
+                        .orElse(factor);
+        return new Described(
+                stored,
+                calls >= factor
+                        ? Optional.empty()
+                        : Optional.of(
+                                "ParallelizationFactor %d is limited by the function's concurrency of %d, which the operator sets in 'functions'"
+                                        .formatted(factor, calls)));
     }
 
     void listTags(String arn) {
@@ -187,7 +204,7 @@ final class MappingOperations {
     }
 
     void update(String uuid, SettingsChange change) {
-        modify(uuid, RequestKeys.NONE, before -> updated(before, change), Described::new);
+        modify(uuid, RequestKeys.NONE, before -> updated(before, change), this::described);
     }
 
     private StoredMapping updated(StoredMapping before, SettingsChange change) {
@@ -214,7 +231,7 @@ final class MappingOperations {
                                 ? before
                                 : before.revised(
                                         before.mapping().settings(), State.DELETING, nowMillis()),
-                Described::new);
+                this::described);
     }
 
     void tag(String arn, List<Tag> added, List<String> removed) {
@@ -351,7 +368,7 @@ final class MappingOperations {
                     List<StoredMapping> told = wanted.stream().limit(itemsMax).toList();
                     context.answer(
                             new MappingRequest.Listed(
-                                    told,
+                                    told.stream().map(this::described).toList(),
                                     page.last().isPresent() || told.size() < wanted.size()
                                             ? Optional.of(told.getLast().mapping().uuid())
                                             : Optional.empty()));

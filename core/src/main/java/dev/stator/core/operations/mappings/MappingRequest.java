@@ -13,10 +13,12 @@ import java.util.SequencedMap;
 
 /** The requests of Lambda's API, and their answers. */
 public sealed interface MappingRequest extends ApiRequest {
-    record Described(StoredMapping stored) implements ApiResponse {}
+    /**
+     * @param remark says which of the mapping's settings cannot take effect
+     */
+    record Described(StoredMapping stored, Optional<String> remark) implements ApiResponse {}
 
-    record Listed(List<StoredMapping> mappings, Optional<String> nextMarker)
-            implements ApiResponse {}
+    record Listed(List<Described> mappings, Optional<String> nextMarker) implements ApiResponse {}
 
     record Tags(SequencedMap<String, String> tags) implements ApiResponse {}
 

@@ -4,7 +4,9 @@ import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TriggerRules;
+import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiException;
 import java.util.List;
 import java.util.Optional;
@@ -43,31 +45,62 @@ public record SettingsChange(
                     List.of(),
                     Optional.empty());
 
-    /** Binds the function and the bucket, and refuses what the account may not use. */
+    /** Binds the function and the destination, and refuses what the account may not use. */
     void check(OperationContext context) {
         Optional<String> function = functionName.map(name -> LambdaArns.function(name, context));
-        Optional<String> bucket = failureDestination.flatMap(LambdaArns::bucket);
+        Optional<FailureDestination> destination =
+                failureDestination.flatMap(LambdaArns::destination);
         function.map(IamResource.OfLambda::function)
                 .ifPresent(resource -> context.bind(IamAction.INVOKE_FUNCTION, resource));
-        bucket.map(name -> IamResource.Bucket.objects(name, "aws/lambda/"))
-                .ifPresent(resource -> context.bind(IamAction.PUT_OBJECT, resource));
+        destination.ifPresent(it -> bind(it, context));
         TriggerRules rules = context.triggerRules();
         String account = context.accountId();
-        if (function.isPresent() && !rules.hasFunction().test(account, function.get())) {
+        if (function.isPresent() && !rules.hasFunction(account, function.get())) {
             throw ApiException.validation(
                     "Function does not exist: neither the key 'functions' of the server's configuration nor --lambda-endpoint gives the function '%s' to account %s"
                             .formatted(function.get(), account));
         }
-        if (bucket.isPresent() && !rules.hasBucket().test(account, bucket.get())) {
-            throw ApiException.validation(
-                    "DestinationConfig: the keys 'bucketStore' and 'buckets' of the server's configuration do not give the bucket '%s' to account %s"
-                            .formatted(bucket.get(), account));
-        }
+        destination.ifPresent(it -> check(it, context));
         for (String pattern : filterPatterns.orElse(List.of())) {
             Optional<String> problem = rules.problemOfFilter().apply(pattern);
             if (problem.isPresent()) {
                 throw ApiException.validation(problem.get());
             }
+        }
+    }
+
+    private static void check(FailureDestination destination, OperationContext context) {
+        TriggerRules rules = context.triggerRules();
+        String account = context.accountId();
+        switch (destination) {
+            case FailureDestination.Bucket(String name) -> {
+                if (!rules.hasBucket().test(account, name)) {
+                    throw ApiException.validation(
+                            "DestinationConfig: the keys 'bucketStore' and 'buckets' of the server's configuration do not give the bucket '%s' to account %s"
+                                    .formatted(name, account));
+                }
+            }
+            case FailureDestination.Queue(String arn) -> {
+                // An older router would not see the queue, and would discard the batches.
+                if (context.featureLevel() < FeatureLevel.FAILURE_QUEUES) {
+                    throw new ApiException(FeatureLevel.notYet(FeatureLevel.FAILURE_QUEUES));
+                }
+                if (!rules.queues().apply(account).contains(arn)) {
+                    throw ApiException.validation(
+                            "DestinationConfig: the key 'queues' of the server's configuration does not give the queue %s to account %s"
+                                    .formatted(arn, account));
+                }
+            }
+        }
+    }
+
+    private static void bind(FailureDestination destination, OperationContext context) {
+        switch (destination) {
+            case FailureDestination.Bucket(String name) ->
+                    context.bind(
+                            IamAction.PUT_OBJECT, IamResource.Bucket.objects(name, "aws/lambda/"));
+            case FailureDestination.Queue(String arn) ->
+                    context.bind(IamAction.SEND_MESSAGE, new IamResource.Queue(arn));
         }
     }
 
@@ -85,6 +118,8 @@ public record SettingsChange(
                 bisects.orElse(before.bisects()),
                 reportsItemFailures.orElse(before.reportsItemFailures()),
                 filterPatterns.orElse(before.filterPatterns()),
-                failureDestination.map(LambdaArns::bucket).orElse(before.failureBucket()));
+                failureDestination
+                        .map(LambdaArns::destination)
+                        .orElse(before.failureDestination()));
     }
 }

@@ -1,0 +1,134 @@
+package dev.stator.server.config;
+
+import dev.stator.interchange.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Where a function or a queue is, and how it is called.
+ *
+ * @param url may hold a password or a token, and is never printed
+ * @param signingKey signs each call
+ * @param region for which calls are signed, if not the usual one
+ */
+public record CallTarget(
+        URI url,
+        Optional<Credential> signingKey,
+        Optional<String> region,
+        Optional<Path> authority,
+        Optional<Proxy> proxy) {
+    private static final String OF_ENVIRONMENT = "environment";
+
+    private static final NestedKey<Optional<String>> ACCESS_KEY_ID =
+            NestedKey.text(
+                            "accessKeyId",
+                            CredentialsFile.ACCESS_KEY_FORM,
+                            "Sign each call with this key, by Signature Version 4.")
+                    .optional();
+    private static final NestedKey<Optional<String>> SECRET_ACCESS_KEY =
+            NestedKey.text("secretAccessKey", CredentialsFile.SECRET_FORM, "Its secret.")
+                    .optional();
+    private static final NestedKey<Optional<String>> REGION =
+            NestedKey.text(
+                            "region",
+                            Parsers::region,
+                            "Sign for this region. By default, a function's calls are signed for the stream's region, and a queue's for the region in its ARN.")
+                    .optional();
+    private static final NestedKey<Optional<Path>> AUTHORITY =
+            NestedKey.path(
+                            "authority",
+                            "A PEM file with the certificate authorities to trust for this URL, in place of Java's. A changed file takes effect within two seconds.")
+                    .optional();
+    private static final NestedKey<Optional<String>> PROXY =
+            NestedKey.text(
+                            "proxy",
+                            text -> text,
+                            "Call through this HTTP proxy: http://[USER:PASSWORD@]HOST[:PORT]. The word 'environment' follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY, as for S3.")
+                    .optional();
+
+    /** The keys beside {@code url}. */
+    static final List<NestedKey<?>> KEYS =
+            List.of(ACCESS_KEY_ID, SECRET_ACCESS_KEY, REGION, AUTHORITY, PROXY);
+
+    /** Returns a target that needs nothing but its URL. */
+    public static CallTarget at(URI url) {
+        return new CallTarget(
+                url, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    static CallTarget read(ConfigSection section, URI url) {
+        CallTarget target =
+                new CallTarget(
+                        url,
+                        signingKeyOf(section, url),
+                        REGION.in(section),
+                        AUTHORITY.in(section),
+                        section.parsed(PROXY.key(), text -> proxyOf(text, url, System.getenv()))
+                                .flatMap(it -> it));
+        if (target.region.isPresent() && target.signingKey.isEmpty()) {
+            throw section.refuse(REGION.key(), "is for signing, and needs accessKeyId");
+        }
+        if (target.authority.isPresent() && !target.isEncrypted()) {
+            throw section.refuse(AUTHORITY.key(), "needs a url with https");
+        }
+        return target;
+    }
+
+    private static Optional<Credential> signingKeyOf(ConfigSection section, URI url) {
+        Optional<String> id = ACCESS_KEY_ID.in(section);
+        Optional<String> secret = SECRET_ACCESS_KEY.in(section);
+        if (id.isPresent() != secret.isPresent()) {
+            throw section.missing((id.isPresent() ? SECRET_ACCESS_KEY : ACCESS_KEY_ID).key());
+        }
+        if (id.isPresent() && url.getUserInfo() != null) {
+            throw section.refuse(ACCESS_KEY_ID.key(), "contradicts the password in url");
+        }
+        return id.map(given ->
+                new Credential(given, secret.orElseThrow(), Credential.DEFAULT_ACCOUNT_ID));
+    }
+
+    /** A refusal does not repeat the text, which may hold a password. */
+    static Optional<Proxy> proxyOf(String text, URI url, Map<String, String> environment) {
+        if (text.equals(OF_ENVIRONMENT)) {
+            try {
+                return Proxy.of(url, Proxy.withHttpsByHttp(environment));
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException(String.valueOf(e.getMessage()));
+            }
+        }
+        // Without the scheme, a word such as "none" would be taken for a host.
+        Optional<Proxy> proxy = Proxy.parse(text).filter(_ -> text.contains("://"));
+        if (proxy.isEmpty()) {
+            throw new ConfigException(
+                    "expected http://[USER:PASSWORD@]HOST[:PORT], or the word " + OF_ENVIRONMENT);
+        }
+        return proxy;
+    }
+
+    public boolean isEncrypted() {
+        return url.getScheme().equals("https");
+    }
+
+    /**
+     * @throws ConfigException if the file cannot be read
+     */
+    public Optional<String> authorityText() {
+        return authority.map(TextFile::read);
+    }
+
+    /** Describes all but the URL, without a secret. */
+    String manner() {
+        return (signingKey.isPresent() ? "signed" : "not signed")
+                + region.map(name -> " for " + name).orElse("")
+                + authority.map(file -> ", authority " + file).orElse("")
+                + proxy.map(way -> ", proxy " + way).orElse("");
+    }
+
+    @Override
+    public String toString() {
+        return Parsers.serverOf(url) + ", " + manner();
+    }
+}
