@@ -9,7 +9,6 @@ import dev.stator.core.triggers.Mapping;
 import dev.stator.model.Bytes;
 import dev.stator.server.json.ApiJson;
 import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +22,6 @@ final class LambdaEvent implements FunctionPort.MeteredEncoder {
 
     /** In a longer record, numbers get exponents, so that it fits into an event of 6 MB. */
     private static final int RECORD_BYTES_MAX = 5_900_000;
-
-    /** A number of 2 bytes can take 135 in JSON. */
-    private static final int GROWTH_MAX = 70;
 
     private final String streamArn;
     private final List<String> patterns;
@@ -50,31 +46,27 @@ final class LambdaEvent implements FunctionPort.MeteredEncoder {
         if (!passes) {
             return Optional.empty();
         }
-        boolean isTooLong =
-                record.change().sizeBytes() > RECORD_BYTES_MAX / GROWTH_MAX
-                        && lengthOf(record) > RECORD_BYTES_MAX;
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        JSON.writeEventRecord(record, streamArn, isTooLong, text);
-        return Optional.of(Bytes.wrap(text.toByteArray()));
+        BoundedText text = new BoundedText();
+        JSON.writeEventRecord(record, streamArn, false, text);
+        if (!text.isTooLong) {
+            return Optional.of(Bytes.wrap(text.toByteArray()));
+        }
+        ByteArrayOutputStream shorter = new ByteArrayOutputStream();
+        JSON.writeEventRecord(record, streamArn, true, shorter);
+        return Optional.of(Bytes.wrap(shorter.toByteArray()));
     }
 
-    private long lengthOf(StreamRecord record) {
-        var counter =
-                new OutputStream() {
-                    private long bytes;
+    /** Stops growing at the bound, since a number of 2 bytes can take 135 in JSON. */
+    private static final class BoundedText extends ByteArrayOutputStream {
+        boolean isTooLong;
 
-                    @Override
-                    public void write(int one) {
-                        bytes++;
-                    }
-
-                    @Override
-                    public void write(byte[] source, int offset, int length) {
-                        bytes += length;
-                    }
-                };
-        JSON.writeEventRecord(record, streamArn, false, counter);
-        return counter.bytes;
+        @Override
+        public synchronized void write(byte[] source, int offset, int length) {
+            isTooLong |= count + length > RECORD_BYTES_MAX;
+            if (!isTooLong) {
+                super.write(source, offset, length);
+            }
+        }
     }
 
     @Override
