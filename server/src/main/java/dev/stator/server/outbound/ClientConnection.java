@@ -65,6 +65,7 @@ public final class ClientConnection implements AutoCloseable {
     private final Duration timeout;
     private final int answerBytesMax;
 
+    private Duration connectTimeout;
     private @Nullable InetAddress address;
     private @Nullable Link link;
     private boolean hasConnected;
@@ -164,6 +165,13 @@ public final class ClientConnection implements AutoCloseable {
         this.dialer = dialer;
         this.timeout = timeout;
         this.answerBytesMax = answerBytesMax;
+        connectTimeout = timeout;
+    }
+
+    /** Lets a call fail before its timeout if no connection comes about, as behind a firewall. */
+    public ClientConnection connectingWithin(Duration limit) {
+        connectTimeout = limit.compareTo(timeout) < 0 ? limit : timeout;
+        return this;
     }
 
     /**
@@ -212,7 +220,7 @@ public final class ClientConnection implements AutoCloseable {
         } catch (IOException | CodecException e) {
             avoidAddress();
             if (isLate.isDone() || e instanceof SocketTimeoutException) {
-                throw timedOut();
+                throw timedOut(timeout);
             }
             throw e instanceof IOException failure
                     ? failure
@@ -227,9 +235,9 @@ public final class ClientConnection implements AutoCloseable {
     private Link connect(Upload body) throws IOException {
         Dialer.Connected connected;
         try {
-            connected = dialer.connect(timeout);
+            connected = dialer.connect(connectTimeout);
         } catch (SocketTimeoutException _) {
-            throw timedOut();
+            throw timedOut(connectTimeout);
         }
         address = connected.address();
         try {
@@ -243,8 +251,8 @@ public final class ClientConnection implements AutoCloseable {
         return new Link(connected);
     }
 
-    private SocketTimeoutException timedOut() {
-        return new SocketTimeoutException("no answer in " + timeout.toMillis() + " ms");
+    private static SocketTimeoutException timedOut(Duration limit) {
+        return new SocketTimeoutException("no answer in " + limit.toMillis() + " ms");
     }
 
     /** Closes the connection. The next one begins with another address, if the name has one. */

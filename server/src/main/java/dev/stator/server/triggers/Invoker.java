@@ -54,6 +54,9 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     private static final Duration BUCKET_CALL_MAX = Duration.ofSeconds(60);
 
+    /** A router whose packets are dropped finds out soon, and lets another one try. */
+    static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+
     private static final int IDLE_CONNECTIONS_MAX = 16;
     private static final long LOG_EVERY_MILLIS = 60_000;
     private static final int LOGGED_LENGTH_MAX = 300;
@@ -134,10 +137,11 @@ final class Invoker implements FunctionPort, AutoCloseable {
             }
         }
         return new ClientConnection(
-                CallSignature.urlOf(function.entry().target()),
-                function.dialer(),
-                function.entry().timeout(),
-                FunctionAnswer.BYTES_MAX);
+                        CallSignature.urlOf(function.entry().target()),
+                        function.dialer(),
+                        function.entry().timeout(),
+                        FunctionAnswer.BYTES_MAX)
+                .connectingWithin(CONNECT_MAX);
     }
 
     private void keep(Reached<FunctionEntry> function, ClientConnection connection) {

@@ -48,7 +48,8 @@ record QueueCall(QueueEntry entry, Dialer dialer, String message) {
         new CallSignature(entry.target(), "sqs", entry.queue().region())
                 .addTo(headers, List.of(body));
         ClientConnection connection =
-                new ClientConnection(entry.target().url(), dialer, TIMEOUT, ANSWER_BYTES_MAX);
+                new ClientConnection(entry.target().url(), dialer, TIMEOUT, ANSWER_BYTES_MAX)
+                        .connectingWithin(Invoker.CONNECT_MAX);
         try (connection) {
             Optional<String> problem = problemOf(connection.post(headers, body));
             if (problem.isPresent()) {

@@ -127,6 +127,11 @@ class DialerTest {
 
         hangAt("127.0.0.2");
         assertThatThrownBy(() -> post(Duration.ofMillis(200))).hasMessage("no answer in 200 ms");
+        try (ClientConnection connection = new ClientConnection(url, dialer, LONG, 10)) {
+            connection.connectingWithin(Duration.ofMillis(100));
+            assertThatThrownBy(() -> connection.post(Map.of(), new byte[0]))
+                    .hasMessage("no answer in 100 ms");
+        }
     }
 
     @Test
