@@ -11,6 +11,7 @@ import dev.stator.core.operations.global.ProgressStore;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -109,6 +110,7 @@ final class FencedItem {
     }
 
     void save(Consumer<BinaryWriter> content, Runnable saved) {
+        Invariants.check(maySave(), "only the claimant saves, one save at a time", key, state);
         isBusy = true;
         isInDoubt = true;
         table.write(

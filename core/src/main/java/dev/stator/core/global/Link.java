@@ -13,6 +13,7 @@ import dev.stator.model.Item;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
+import dev.stator.replication.Invariants;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,6 +290,11 @@ final class Link {
     }
 
     private void finish(LinkState.Pass done) {
+        Invariants.check(
+                done.left().isEmpty(),
+                "a pass ends when no range is left",
+                done.kind(),
+                done.left());
         closePass();
         ReplicaProgress.Round round = done.round().orElseThrow();
         ToPeer progress = state.progress().withIsSeeded(true).withEpoch(round.epoch());
@@ -346,6 +352,12 @@ final class Link {
     }
 
     private void save(LinkState next) {
+        Invariants.check(
+                next.cursors().size() > 0
+                        || next.pass().filter(it -> !it.kind().verifies()).isPresent(),
+                "without cursors, a pass must catch the peer up",
+                peer.region,
+                next.pass());
         savedNanos = replica.context.port.nowNanos();
         hasSentSinceSave = false;
         if (next.equals(saved) && !item.isInDoubt()) {

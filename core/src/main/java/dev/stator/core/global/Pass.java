@@ -4,6 +4,7 @@ import dev.stator.core.wire.LinkState;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,11 @@ final class Pass {
 
         @Override
         public void compared(Optional<PlacementKey> next) {
+            Invariants.check(
+                    isBusy && next.map(key -> key.compareTo(left.from()) > 0).orElse(true),
+                    "a range shrinks by a page that was compared",
+                    left,
+                    next);
             running--;
             isBusy = false;
             retries.succeeded();

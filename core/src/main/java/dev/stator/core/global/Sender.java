@@ -8,6 +8,7 @@ import dev.stator.core.operations.global.ShardEndRequest;
 import dev.stator.core.operations.streams.StreamPositions;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,9 @@ final class Sender implements StreamFollower.Sink, ShardSender.Owner {
     private final SendMemory.Account memory;
     private final Retries listings;
     private final SortedMap<String, ShardSender> shards = new TreeMap<>();
+
+    /** The shard of each partition that was opened last, by its group. */
+    private final Map<Long, String> lastShardsByGroup = new TreeMap<>();
 
     /** The last mark that each cursor has passed. */
     private final SortedMap<String, Mark> passedByShard = new TreeMap<>();
@@ -175,10 +179,21 @@ final class Sender implements StreamFollower.Sink, ShardSender.Owner {
     @Override
     public void open(Cursor cursor, ShardReader reader) {
         if (!isClosed) {
+            checkMayOpen(cursor.shardId());
             ShardSender shard = new ShardSender(replica.context, peer, this, cursor, reader);
             shards.put(cursor.shardId(), shard);
             shard.read();
         }
+    }
+
+    private void checkMayOpen(String id) {
+        String before = lastShardsByGroup.put(StreamPositions.shardName(id).groupId(), id);
+        ShardSender parent = before == null ? null : shards.get(before);
+        Invariants.check(
+                parent == null || parent.hasEnded(),
+                "a shard opens after its partition's last one has ended",
+                String.valueOf(before),
+                id);
     }
 
     @Override
@@ -193,7 +208,14 @@ final class Sender implements StreamFollower.Sink, ShardSender.Owner {
                         .reduce(Mark::earlier)
                         .orElse(Mark.NONE);
         passedByShard.keySet().retainAll(ids);
+        shards.forEach((id, shard) ->
+                Invariants.check(
+                        ids.contains(id) || shard.hasEnded() || isClosed,
+                        "a shard loses its cursor only after its end",
+                        id,
+                        shard.position()));
         shards.keySet().retainAll(ids);
+        lastShardsByGroup.values().retainAll(ids);
         ids.forEach(id -> passedByShard.putIfAbsent(id, ofParents));
     }
 
@@ -230,6 +252,12 @@ final class Sender implements StreamFollower.Sink, ShardSender.Owner {
 
     @Override
     public void pass(String shardId, Mark mark) {
+        Mark before = passedByShard.getOrDefault(shardId, Mark.NONE);
+        Invariants.check(
+                before.number() <= mark.number() && mark.number() <= last.number(),
+                "a cursor passes the marks in their order",
+                before,
+                mark);
         passedByShard.replace(shardId, mark);
     }
 

@@ -4,10 +4,12 @@ import dev.stator.core.consumer.Cursor;
 import dev.stator.core.consumer.ShardReader;
 import dev.stator.core.global.SendMemory.Reservation;
 import dev.stator.core.operations.global.ShardEndRequest;
+import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.PeerCall.ApplyWrites;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Invariants;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -72,14 +74,16 @@ final class ShardSender {
 
     private static final class Batch {
         private final List<VersionedItem> writes;
+        private final long fromLsn;
         private final long toLsn;
         private final long sinceMillis;
         private final @Nullable Reservation room;
         private boolean isSent;
         private boolean isAcknowledged;
 
-        Batch(ShardReader.Page page, long sinceMillis, @Nullable Reservation room) {
+        Batch(long fromLsn, ShardReader.Page page, long sinceMillis, @Nullable Reservation room) {
             this.writes = page.writes();
+            this.fromLsn = fromLsn;
             this.toLsn = page.toLsn();
             this.sinceMillis = sinceMillis;
             this.room = room;
@@ -154,6 +158,10 @@ final class ShardSender {
 
     Optional<String> cause() {
         return retries.lastingCause();
+    }
+
+    boolean hasEnded() {
+        return acknowledgedLsn == Cursor.END;
     }
 
     boolean isChecked() {
@@ -237,7 +245,8 @@ final class ShardSender {
     }
 
     private void take(ShardReader.Page page, @Nullable Reservation room) {
-
+        checkFollows(page);
+        long fromLsn = readLsn;
         boolean wasInVain = hasRead && room == null && page.toLsn() == readLsn;
         hasRead = true;
         hasBacklog = page.withheldBytes() > 0 || page.changes().size() == ApplyWrites.ITEMS_MAX;
@@ -253,7 +262,7 @@ final class ShardSender {
             sinceMillis =
                     Math.min(sinceMillis, page.changes().getFirst().timestampMicros() / 1_000);
         }
-        batches.add(new Batch(page, sinceMillis, room));
+        batches.add(new Batch(fromLsn, page, sinceMillis, room));
         pause(hasBacklog ? 0 : wasInVain ? EMPTY_PAGE_NANOS : GATHER_NANOS);
         if (room != null) {
             room.shrinkTo(batches.getLast().writes);
@@ -261,12 +270,38 @@ final class ShardSender {
         send();
     }
 
+    private void checkFollows(ShardReader.Page page) {
+        Invariants.check(page.toLsn() >= readLsn, "a read never goes back", readLsn, page.toLsn());
+        long lastLsn = readLsn;
+        for (ItemChange change : page.changes()) {
+            Invariants.check(
+                    change.lsn() > readLsn
+                            && change.lsn() >= lastLsn
+                            && change.lsn() <= page.toLsn(),
+                    "the writes of a page lie within it, in order",
+                    lastLsn,
+                    change.lsn());
+            lastLsn = change.lsn();
+        }
+    }
+
     /** Advances the cursor, and sends each batch that has no key of an earlier one. */
     private void send() {
         long beforeLsn = acknowledgedLsn;
         while (!batches.isEmpty() && batches.getFirst().isAcknowledged) {
-            acknowledgedLsn = batches.remove().toLsn;
+            Batch batch = batches.remove();
+            Invariants.check(
+                    batch.fromLsn == acknowledgedLsn && (batch.isSent || batch.writes.isEmpty()),
+                    "a cursor passes only writes that the peer has acknowledged, without a gap",
+                    acknowledgedLsn,
+                    batch.fromLsn);
+            acknowledgedLsn = batch.toLsn;
         }
+        Invariants.check(
+                acknowledgedLsn != Cursor.END || batches.isEmpty(),
+                "a shard ends when no batch is under way",
+                beforeLsn,
+                batches.size());
         if (acknowledgedLsn > beforeLsn) {
             owner.advance(Cursor.at(shardId, acknowledgedLsn));
             passMarks();
