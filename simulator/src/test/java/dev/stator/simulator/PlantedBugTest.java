@@ -67,6 +67,7 @@ class PlantedBugTest {
                         PlantedBug.FORGET_ACCEPTED,
                         PlantedBug.VOTE_TWICE,
                         PlantedBug.READ_IN_ONE_ROUND,
+                        PlantedBug.UNSTARTED_AS_FAILURE,
                         PlantedBug.RENEW_WITHDRAWN_LEASE,
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));

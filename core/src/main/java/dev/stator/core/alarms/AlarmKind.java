@@ -201,13 +201,29 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
                     "An enabled event source mapping has an undelivered record that is over 5 minutes old, plus its batching window.",
                     "The mapping's LastProcessingResult, also in the console, shows the cause. Repair the function, list it in `functions`, or raise its `concurrency`. Act before the stream trims the records.",
                     List.of("a trigger's call of the … failed:"))),
+    TRIGGER_RECORDS_DISCARDED(
+            "TriggerRecordsDiscarded",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "An event source mapping without a failure destination has given up records, for their age or after their last retry. The alarm ends an hour after the last one.",
+                    "The function will not get them again. The log names their sequence numbers, so read them from the stream within its 24 hours. Repair the function, and give the mapping a failure destination.",
+                    List.of("gave up … records of"))),
     TRIGGER_RECORDS_TRIMMED(
             "TriggerRecordsTrimmed",
             Severity.CRITICAL,
             0,
             new Help(
                     "Within the last 24 hours, a stream has trimmed records that an event source mapping had not delivered.",
-                    "The function will never get them, so rebuild its results from the table. An update of the mapping ends the alarm.")),
+                    "The function will never get them, so rebuild its results from the table. An update of the mapping ends the alarm, unless it pauses or resumes the mapping.")),
+    CONSUMER_FAILED(
+            "ConsumerFailed",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "The part of a node that runs triggers, or replicates global tables, has met an internal error. If it has stopped, other nodes continue its work from the saved positions.",
+                    "Report the error with the node's log, and restart the node, which ends the alarm. If all nodes have it, restart them before the streams trim their records.",
+                    List.of("a task of the … failed"))),
     REGION_UNREACHABLE(
             "RegionUnreachable",
             Severity.WARNING,

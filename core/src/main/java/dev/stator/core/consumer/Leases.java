@@ -10,6 +10,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A process that does not know a function takes its lease if nobody else does, to report that
  * and to delete mappings. It invokes nothing, so a process that knows the function takes the lease
  * from it at once.
+ *
+ * <p>A holder can {@linkplain #pass pass} a lease on by writing another process into it. That one
+ * claims it, or frees it if it does not know the function. No third process takes it meanwhile.
  */
 public final class Leases {
     static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -43,6 +47,9 @@ public final class Leases {
 
     /** How long a free lease is left to the processes that know its function. */
     private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A process whose beat has stood still for so long is passed no lease. */
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int WRITES_PER_ROUND_MAX = 256;
     private static final String PARTITION = "leases";
@@ -58,6 +65,10 @@ public final class Leases {
     private final String runId;
     private final String partition;
     private final Map<String, Lease> held = new TreeMap<>();
+
+    /** The processes that the next round passes leases to, by function. */
+    private final Map<String, String> successors = new TreeMap<>();
+
     private Map<String, Lease> leases = new TreeMap<>();
     private Map<String, Sighting> processes = new TreeMap<>();
     private Map<String, Long> freeSinceNanos = new TreeMap<>();
@@ -115,6 +126,36 @@ public final class Leases {
     public boolean mayInvoke(String function) {
         Lease lease = held.get(function);
         return lease != null && lease.knowsFunction() && validUntilNanos - port.nowNanos() > 0;
+    }
+
+    /** Returns the other processes that send beats, in a ring that starts after this one. */
+    public List<String> otherProcesses() {
+        return processes.entrySet().stream()
+                .filter(each -> port.nowNanos() - each.getValue().sinceNanos() < SILENT_NANOS)
+                .map(Map.Entry::getKey)
+                .filter(process -> !process.equals(id))
+                .sorted(Comparator.comparing(process -> process.compareTo(id) < 0))
+                .toList();
+    }
+
+    public boolean exists(String process) {
+        return processes.containsKey(process);
+    }
+
+    /** Returns how many leases the last round has found. */
+    public int count() {
+        return leases.size();
+    }
+
+    public int countOf(String process) {
+        return (int) leases.values().stream().filter(it -> it.holder().equals(process)).count();
+    }
+
+    /** Stops holding a lease, which the next round passes on. No call of the function may run. */
+    public void pass(String function, String successor) {
+        if (held.remove(function) != null) {
+            successors.put(function, successor);
+        }
     }
 
     /**
@@ -205,6 +246,7 @@ public final class Leases {
         Map<String, Boolean> wanted = wishes.get();
         writes = 1;
         expireProcesses(done);
+        passOn(done);
         claim(wanted, done);
         release(wanted, done);
         if (wanted.isEmpty()) {
@@ -230,6 +272,19 @@ public final class Leases {
         return lease != null && !lease.holder().equals(id) && processes.containsKey(lease.holder());
     }
 
+    /** If the write fails, the next round claims the lease again. */
+    private void passOn(Runnable done) {
+        successors.forEach((function, successor) -> {
+            Lease lease = leases.get(function);
+            if (lease != null && lease.holder().equals(id) && exists(successor)) {
+                Lease next = new Lease(successor, id + "/" + ++count, true);
+                leases.put(function, next);
+                write(replacement(function, lease, next), () -> {}, done);
+            }
+        });
+        successors.clear();
+    }
+
     private void claim(Map<String, Boolean> wanted, Runnable done) {
         Map<String, Long> free = new TreeMap<>();
         wanted.forEach((function, knows) -> {
@@ -253,25 +308,31 @@ public final class Leases {
 
     private void replace(String function, @Nullable Lease before, Lease next, Runnable done) {
         held.computeIfPresent(function, (_, own) -> new Lease(own.holder(), own.token(), false));
-        write(
-                new Write(
-                        new ItemKey(partition, FUNCTION + function),
-                        "SET #holder = :holder, #token = :token, #knows = :knows",
-                        "attribute_not_exists(#token) OR #token = :before",
-                        Map.of(
-                                ":holder", value(next.holder()),
-                                ":token", value(next.token()),
-                                ":knows", value(next.knowsFunction() ? 1 : 0),
-                                ":before", value(before == null ? "" : before.token()))),
-                () -> held.put(function, next),
-                done);
+        write(replacement(function, before, next), () -> held.put(function, next), done);
+    }
+
+    private Write replacement(String function, @Nullable Lease before, Lease next) {
+        return new Write(
+                new ItemKey(partition, FUNCTION + function),
+                "SET #holder = :holder, #token = :token, #knows = :knows",
+                "attribute_not_exists(#token) OR #token = :before",
+                Map.of(
+                        ":holder", value(next.holder()),
+                        ":token", value(next.token()),
+                        ":knows", value(next.knowsFunction() ? 1 : 0),
+                        ":before", value(before == null ? "" : before.token())));
     }
 
     /** Also removes what gone processes have left. */
     private void release(Map<String, Boolean> wanted, Runnable done) {
         held.keySet().retainAll(wanted.keySet());
         leases.forEach((function, lease) -> {
-            if (!wanted.containsKey(function) && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {
+            boolean isPassedHere = lease.holder().equals(id) && !lease.token().startsWith(id + "/");
+            boolean keeps =
+                    isPassedHere
+                            ? wanted.getOrDefault(function, false)
+                            : wanted.containsKey(function);
+            if (!keeps && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {
                 ItemKey key = new ItemKey(partition, FUNCTION + function);
                 Map<String, AttributeValue> token = Map.of(":token", value(lease.token()));
                 write(Write.delete(key, "#token = :token", token), () -> {}, done);

@@ -7,14 +7,17 @@ import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.model.error.ApiError;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * What all mappings of a process share.
  *
+ * @param node the name of this process's node; empty if the process is the whole cluster
  * @param buckets the turns of all mappings at their failure buckets
  */
 record ConsumerContext(
+        Optional<String> node,
         ConsumerPort port,
         RequestPort requests,
         FunctionPort functions,
@@ -30,6 +33,11 @@ record ConsumerContext(
         return functions
                 .concurrency(mapping.accountId(), mapping.settings().functionName())
                 .orElse(0);
+    }
+
+    /** Returns words for a result, to follow what this process has tried. */
+    String fromHere() {
+        return node.map(name -> " from node " + name).orElse("");
     }
 
     StreamSource sourceOf(Mapping mapping) {

@@ -5,13 +5,17 @@ import dev.stator.core.consumer.Cursor;
 import dev.stator.core.consumer.ShardReader;
 import dev.stator.core.consumer.StreamFollower;
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.streams.StreamPositions;
 import dev.stator.core.triggers.FunctionPort.FailedBatch;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -44,12 +48,20 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private final ConsumerContext context;
     private final Mapping mapping;
     private final Totals totals;
+    private final HeldFunction function;
     private final boolean knowsFunction;
     private final FunctionPort.Encoder encoder;
     private final DeliveryMemory.Share memory;
     private final FilterBudget.Share filterBudget;
     private final StreamFollower follower;
     private final SortedMap<String, ShardDelivery> shards = new TreeMap<>();
+
+    /** The open shard of each partition, by its group. */
+    private final Map<Long, String> shardsByGroup = new TreeMap<>();
+
+    /** What the last delivery has left to the shards that are not open yet. */
+    private final List<Retry> inherited;
+
     private final Set<String> divided = new TreeSet<>();
     private final ReadyLanes forFunction;
     private final ReadyLanes forBucket;
@@ -108,21 +120,22 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private final class Upload {
         final long startNanos = port().nowNanos();
         long bytes;
+        long heldNanos;
+        boolean isCutOff;
         Runnable cutOff = () -> {};
 
+        /** Returns for how long it has held its event. */
         long nanos() {
-            return port().nowNanos() - startNanos;
+            return uploads.contains(this) ? port().nowNanos() - startNanos : heldNanos;
         }
 
         void sent() {
-            if (uploads.contains(this)) {
-                memory.noteSent(nanos());
-            }
             release();
             released();
         }
 
         void release() {
+            heldNanos = nanos();
             if (uploads.remove(this)) {
                 memory.release(bytes);
             }
@@ -130,17 +143,18 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     }
 
     /** What a delivery continues from. */
-    record Start(Mapping mapping, List<Cursor> cursors, Totals totals) {}
+    record Start(Mapping mapping, List<Cursor> cursors, List<Retry> retries, Totals totals) {}
 
     /**
-     * @param turns of the function
      * @param changed is run when it has started, has ended, or is drained
      */
-    Delivery(ConsumerContext context, Start start, Turns turns, Runnable changed) {
+    Delivery(ConsumerContext context, Start start, HeldFunction function, Runnable changed) {
         this.context = context;
         this.mapping = start.mapping();
         this.totals = start.totals();
+        this.function = function;
         this.changed = changed;
+        inherited = new ArrayList<>(start.retries());
         knowsFunction = context.concurrency(mapping) > 0;
         // The filter may change before delivery resumes, so it must pass over nothing until then.
         encoder =
@@ -149,7 +163,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                         : _ -> Optional.of(Bytes.EMPTY);
         memory = context.memory().new Share(this);
         filterBudget = context.filters().shareOf(mapping.accountId());
-        forFunction = new ReadyLanes(turns, false);
+        forFunction = new ReadyLanes(function.turns, false);
         boolean hasBucket = mapping.settings().failureDestination().isPresent();
         forBucket =
                 new ReadyLanes(
@@ -178,6 +192,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         shards.values().forEach(ShardDelivery::close);
         starved.clear();
         memory.stopWaiting();
+        function.cleared(this);
     }
 
     boolean isDrained() {
@@ -201,15 +216,54 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         return follower.cursors();
     }
 
+    List<Retry> retries() {
+        List<Retry> all = new ArrayList<>(inherited);
+        shards.values().forEach(shard -> all.addAll(shard.retries()));
+        return all;
+    }
+
     /** Returns the API's LastProcessingResult. */
     String result() {
         if (!knowsFunction && mapping.settings().isEnabled()) {
             return PROBLEM + "Function not found: no running router lists it for this account";
         }
+        Optional<String> stall = stall();
+        if (stall.isPresent()) {
+            String earlier = problems.isEmpty() ? "" : ". " + problems.lastEntry().getValue();
+            return PROBLEM + stall.get() + earlier;
+        }
         if (problems.isEmpty() && starvedTicks >= STARVED_TICKS_MIN && memory.isWaiting()) {
             return PROBLEM + "Records wait for memory that other mappings hold";
         }
         return problems.isEmpty() ? totals.outcome : PROBLEM + problems.lastEntry().getValue();
+    }
+
+    /** Tells of a stalled call that holds this mapping up. */
+    private Optional<String> stall() {
+        long nowNanos = port().nowNanos();
+        if (!function.hasStalledCall(nowNanos)) {
+            return Optional.empty();
+        }
+        for (HeldFunction.Call call : function.calls) {
+            long nanos = nowNanos - call.startNanos;
+            if (nanos >= HeldFunction.STALLED_NANOS && call.mappingUuid.equals(mapping.uuid())) {
+                return Optional.of("Function call" + context.fromHere() + unanswered(nanos));
+            }
+        }
+        if (!isStalled || forFunction.lanes.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "Records wait for the function's concurrency: another mapping's call"
+                        + context.fromHere()
+                        + unanswered(nowNanos - function.calls.getFirst().startNanos));
+    }
+
+    /** The time is rounded down, since each change of the result is a write. */
+    private static String unanswered(long nanos) {
+        long minutes = TimeUnit.NANOSECONDS.toMinutes(nanos);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(HeldFunction.STALLED_NANOS);
+        return " has had no answer for over " + (minutes > 0 ? minutes + " min" : seconds + " s");
     }
 
     long oldestAgeMillis() {
@@ -231,11 +285,20 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         if (ageMillis >= LIST_MILLIS_MIN && millis >= ageMillis / 8) {
             follower.list();
         }
+        if (!knowsFunction && mapping.settings().isEnabled() && oldestAgeMillis() > 0) {
+            obstructed(port().nowNanos()); // Another router may list the function for this account.
+        }
         memory.release(0);
         if (isStalled && mustGiveWay()) {
             advanceAll();
         }
         released();
+    }
+
+    private void obstructed(long startNanos) {
+        if (!isClosed) {
+            function.obstructed(this, startNanos, port().nowNanos());
+        }
     }
 
     private void advanceAll() {
@@ -246,21 +309,37 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     @Override
     public void open(Cursor cursor, ShardReader reader) {
+        String id = cursor.shardId();
+        String open = shardsByGroup.getOrDefault(groupOf(id), "");
+        Invariants.check(
+                open.isEmpty(), "a shard opens after its partition's last one has ended", open, id);
+        shardsByGroup.put(groupOf(id), id);
         ShardDelivery shard = new ShardDelivery(this, cursor, reader);
-        shards.put(cursor.shardId(), shard);
+        shards.put(id, shard);
+        inherited.stream().filter(retry -> retry.shardId().equals(id)).forEach(shard::resume);
         shard.read();
+    }
+
+    private static long groupOf(String shardId) {
+        return StreamPositions.shardName(shardId).groupId();
+    }
+
+    private void remove(String shardId) {
+        Optional.ofNullable(shards.remove(shardId)).ifPresent(ShardDelivery::close);
+        shardsByGroup.remove(groupOf(shardId), shardId);
+        divided.remove(shardId);
     }
 
     @Override
     public void lost(String shardId, long records) {
-        Optional.ofNullable(shards.remove(shardId)).ifPresent(ShardDelivery::close);
-        divided.remove(shardId);
+        remove(shardId);
         trimmed(shardId, Math.max(records, totals.unread));
     }
 
     @Override
     public void listed() {
         solved(follower);
+        inherited.clear();
         listedNanos = port().nowNanos();
         totals.unread = follower.unreadEntries().orElse(totals.unread);
         unlistedSinceMillis = Long.MAX_VALUE;
@@ -269,6 +348,11 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     @Override
     public void ended() {
+        Invariants.check(
+                shards.isEmpty(),
+                "a stream ends after all its shards",
+                mapping.uuid(),
+                shards.keySet());
         hasEnded = true;
         changed.run();
     }
@@ -283,6 +367,10 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     ConsumerPort port() {
         return context.port();
+    }
+
+    String fromHere() {
+        return context.fromHere();
     }
 
     Mapping mapping() {
@@ -317,9 +405,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     void moved(ShardDelivery shard, Cursor cursor) {
         follower.advance(cursor);
         if (cursor.isAtEnd()) {
-            shards.remove(shard.id());
-            divided.remove(shard.id());
-            shard.close();
+            remove(shard.id());
         }
     }
 
@@ -365,9 +451,9 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     @Override
     public void giveWay(long patienceNanos) {
         if (!uploads.isEmpty() && uploads.getFirst().nanos() >= patienceNanos) {
-            memory.noteCutOff(patienceNanos);
             shards.values().forEach(ShardDelivery::dropQueues);
             for (Upload upload : List.copyOf(uploads)) {
+                upload.isCutOff = true;
                 upload.cutOff.run();
                 upload.release();
             }
@@ -420,32 +506,44 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         Upload upload = new Upload();
         upload.bytes = heldBytes;
         uploads.add(upload);
-        upload.cutOff =
-                context.functions()
-                        .invoke(
-                                mapping,
-                                records,
-                                upload::sent,
-                                invocation -> {
-                                    upload.release();
-                                    totals.invocations++;
-                                    then.accept(invocation);
-                                });
+        HeldFunction.Call call = new HeldFunction.Call(mapping.uuid(), port().nowNanos());
+        function.calls.add(call);
+        Consumer<Invocation> ended =
+                invocation -> {
+                    function.calls.remove(call);
+                    upload.release();
+                    if (!(invocation instanceof Invocation.NotStarted)) {
+                        function.cleared(function);
+                        memory.noteAnswered(upload.nanos());
+                    } else if (upload.isCutOff) {
+                        memory.noteCutOff(upload.nanos());
+                    } else {
+                        function.obstructed(function, call.startNanos, port().nowNanos());
+                    }
+                    totals.invocations++;
+                    then.accept(invocation);
+                };
+        upload.cutOff = context.functions().invoke(mapping, records, upload::sent, ended);
     }
 
     /** Gives a batch up once the bucket has it. The outcome is the cause of a failure. */
     void giveUp(FailedBatch batch, Consumer<Optional<String>> then) {
+        long startNanos = port().nowNanos();
         Consumer<Optional<String>> stored =
                 failure -> {
                     if (failure.isEmpty()) {
                         totals.givenUp += batch.records().size();
                         warnOf(batch);
+                        function.cleared(this);
+                    } else {
+                        obstructed(startNanos);
                     }
                     then.accept(failure);
                 };
         if (mapping.settings().failureDestination().isPresent()) {
             context.functions().store(mapping, batch, stored);
         } else {
+            totals.discardedAtMillis = port().wallMillis();
             port().after(0, () -> stored.accept(Optional.empty()));
         }
     }

@@ -15,15 +15,23 @@ import java.util.concurrent.TimeUnit;
  * "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
  *
  * <p>A mapping without room for one record waits in line, and the others give way: they drop the
- * records that they cannot send, and cut off the calls that do not take their events. Mappings that
- * were cut off use a smaller pool, so that they delay only each other.
+ * records that they cannot send, and cut off the calls that do not take their events in time. The
+ * line is a multilevel feedback queue: a mapping that needs less time comes first, and those that
+ * need much use a smaller pool, so that they delay only each other.
  */
 final class DeliveryMemory {
-    /** A call has this long to take its event, doubled for each of the waiter's cuts. */
-    static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /**
+     * The time for taking an event that a mapping with prompt answers gets. Functions that stall
+     * together hold up the line for this long, once for each time that their records fill the pool.
+     */
+    private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final int DOUBLINGS_MAX = 7;
-    private static final long RELIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PATIENCE_NANOS_MAX = PATIENCE_NANOS_MIN << 9;
+
+    /** From here on it uses the smaller pool. One cut after prompt answers may be bad luck. */
+    private static final long SLOW_NANOS = PATIENCE_NANOS_MIN << 2;
+
+    private static final long RELIEF_NANOS = PATIENCE_NANOS_MIN / 4;
 
     /** Keeps the equal shares small while more mappings may come. */
     private static final int SHARES_MIN = 8;
@@ -68,7 +76,7 @@ final class DeliveryMemory {
     private final class Pool {
         private final NavigableSet<Share> waiting =
                 new TreeSet<>(
-                        Comparator.<Share>comparingLong(share -> share.cuts)
+                        Comparator.<Share>comparingLong(share -> share.patienceNanos)
                                 .thenComparingLong(share -> share.ticket));
         private final SequencedSet<Share> holders = new LinkedHashSet<>();
         private final long totalBytes;
@@ -90,7 +98,8 @@ final class DeliveryMemory {
             hasTimer = false;
             for (Share holder : List.copyOf(holders)) {
                 if (!waiting.isEmpty()) {
-                    holder.owner.giveWay(waiting.first().patienceNanos());
+                    holder.owner.giveWay(
+                            Math.min(holder.patienceNanos, waiting.first().patienceNanos));
                 }
             }
             serve();
@@ -115,8 +124,11 @@ final class DeliveryMemory {
         /** The part of them that is from the pool. */
         private long pooledBytes;
 
-        /** How often its calls were cut off since one took its event promptly. */
-        private long cuts;
+        /**
+         * How long its calls may take for their events while another mapping waits. It starts
+         * behind those that have had answers.
+         */
+        private long patienceNanos = 2 * PATIENCE_NANOS_MIN;
 
         /** Its place in the line; zero if it does not wait. */
         private long ticket;
@@ -169,31 +181,39 @@ final class DeliveryMemory {
             pool.takenBytes += pooledBytes;
             if (pooledBytes > 0) {
                 pool.holders.add(this);
-            } else if (ticket == 0) {
+            } else if (!pool.waiting.contains(this)) {
                 pool.holders.remove(this);
-                pool = cuts == 0 ? prompt : slow;
+                pool = patienceNanos < SLOW_NANOS ? prompt : slow;
             }
         }
 
-        private long patienceNanos() {
-            return PATIENCE_NANOS << Math.min(cuts, DOUBLINGS_MAX);
-        }
-
-        /** To be called while it holds the event. */
-        void noteSent(long nanos) {
-            if (nanos < PATIENCE_NANOS) {
-                cuts = 0;
-            }
-            while (cuts > 0 && cuts < DOUBLINGS_MAX && patienceNanos() <= nanos) {
-                cuts++; // It was spared by luck, which must not put it before its equals.
+        /**
+         * Only an answer shortens the patience. That an event was sent proves nothing, since a
+         * small one fits into the buffers of a connection that nobody reads.
+         */
+        void noteAnswered(long sendNanos) {
+            while (patienceNanos > PATIENCE_NANOS_MIN && sendNanos < patienceNanos / 2) {
+                setPatience(patienceNanos / 2);
             }
         }
 
         /**
          * A cut before its own time does not count, or it would stay behind its equals for ever.
          */
-        void noteCutOff(long givenNanos) {
-            cuts += givenNanos >= patienceNanos() ? 1 : 0;
+        void noteCutOff(long sendNanos) {
+            if (sendNanos >= patienceNanos && patienceNanos < PATIENCE_NANOS_MAX) {
+                setPatience(2 * patienceNanos);
+            }
+        }
+
+        private void setPatience(long nanos) {
+            boolean waits = pool.waiting.remove(this);
+            patienceNanos = nanos;
+            release(0);
+            if (waits) {
+                pool.waiting.add(this);
+                pool.relieveSoon();
+            }
         }
 
         /** Returns the bytes that a waiting read may bring; zero while too many others wait. */

@@ -1,16 +1,19 @@
 package dev.stator.core.triggers;
 
+import dev.stator.core.consumer.Cursor;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.triggers.FunctionPort.FailedBatch;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.core.triggers.FunctionPort.StreamPosition;
 import dev.stator.model.Bytes;
+import dev.stator.replication.Invariants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +84,14 @@ final class Lane {
 
     private long droppedSeconds;
 
+    /** The lowest record that was let go undelivered and has not been read again, or END. */
+    private long owedLsn = Cursor.END;
+
+    /** How many records of the running batch have been counted as delivered or given up. */
+    private int settled;
+
+    private long checkedLsn;
+
     /** The ends of the batches that have failed, the lowest first. A retry stops at the first. */
     private final Deque<Long> retryEnds = new ArrayDeque<>();
 
@@ -97,6 +108,7 @@ final class Lane {
         this.shard = shard;
         this.settings = delivery.mapping().settings();
         this.readLsn = lsn;
+        this.checkedLsn = lsn;
     }
 
     long readLsn() {
@@ -124,6 +136,36 @@ final class Lane {
         return batchLsns.length > 0;
     }
 
+    boolean isIdle() {
+        return !isCalling() && queue.isEmpty() && owedLsn == Cursor.END;
+    }
+
+    /** To be called before the shard's cursor takes this lane's position. */
+    void checkProgress() {
+        long doneLsn = doneLsn();
+        Invariants.check(doneLsn >= checkedLsn, "a lane never goes back", checkedLsn, doneLsn);
+        Invariants.check(
+                owedLsn == Cursor.END || doneLsn < owedLsn,
+                "a cursor passes no record that is to be read again",
+                doneLsn,
+                owedLsn);
+        checkedLsn = doneLsn;
+    }
+
+    /** Returns what the next holder must know so that neither retries nor bisection start anew. */
+    Optional<Retry> retryAs(int lanes, int index) {
+        boolean matters = !retryEnds.isEmpty() && (attempts > 0 || settings.bisects());
+        return matters
+                ? Optional.of(new Retry(shard.id(), lanes, index, attempts, List.copyOf(retryEnds)))
+                : Optional.empty();
+    }
+
+    void resume(Retry retry) {
+        retryEnds.addAll(retry.endLsns());
+        attempts = retry.attempts();
+        endRetries();
+    }
+
     // ---- Reading
 
     int targetRecords() {
@@ -144,6 +186,17 @@ final class Lane {
                 && queuedBytes < EVENT_BYTES_MAX;
     }
 
+    /** Notes a record of a page, before it is filtered or queued. */
+    void sees(long lsn) {
+        Invariants.check(lsn <= owedLsn, "a second read skips no record", owedLsn, lsn);
+        accountFor(lsn);
+    }
+
+    /** The records up to here have been read again, or counted as trimmed. */
+    void accountFor(long lsn) {
+        owedLsn = owedLsn <= lsn ? Cursor.END : owedLsn;
+    }
+
     /** Queues a record. Returns false if there is no memory for it. */
     boolean offer(long lsn, StreamRecord.Change change, Bytes encoded) {
         if (queue.isEmpty() && readLsn >= droppedLsn) {
@@ -154,6 +207,7 @@ final class Lane {
         Queued record = new Queued(lsn, position, encoded);
         if (!delivery.memory().take(record.heldBytes(), true)) {
             postpone(lsn, change);
+            owedLsn = Math.min(owedLsn, lsn);
             return false;
         }
         queue.add(record);
@@ -183,6 +237,7 @@ final class Lane {
 
     private void rewind(long lsn, long createdAtSeconds) {
         readLsn = lsn - 1;
+        owedLsn = Math.min(owedLsn, lsn);
         droppedLsn = lsn;
         droppedSeconds = createdAtSeconds;
     }
@@ -202,14 +257,18 @@ final class Lane {
 
     // ---- Batches
 
-    /** Asks for a turn if a batch is ready. */
-    void advance() {
+    private void endRetries() {
         while (!retryEnds.isEmpty() && retryEnds.getFirst() <= doneLsn()) {
             retryEnds.removeFirst();
             attempts = 0;
             pauses = 0;
             delivery.solved(this);
         }
+    }
+
+    /** Asks for a turn if a batch is ready. */
+    void advance() {
+        endRetries();
         if (!queue.isEmpty() && !delivery.isDelivering()) {
             pause(LOOK_NANOS);
         } else if (isReady()) {
@@ -365,8 +424,15 @@ final class Lane {
                         encoded(batch)),
                 failure -> {
                     if (failure.isPresent()) {
-                        retry(0, "The failure destination cannot be written: " + failure.get());
+                        retry(
+                                0,
+                                "The failure destination cannot be written"
+                                        + delivery.fromHere()
+                                        + ": "
+                                        + failure.get());
                         backOff();
+                    } else {
+                        settled = batchLsns.length;
                     }
                     finish(ended);
                 });
@@ -374,11 +440,11 @@ final class Lane {
 
     private void invoked(Invocation invocation) {
         switch (invocation) {
-            case Invocation.Succeeded() -> delivery.delivered(batchLsns.length);
+            case Invocation.Succeeded() -> delivered(batchLsns.length);
             case Invocation.ItemsFailed(List<String> identifiers) -> itemsFailed(identifiers);
             case Invocation.Failed(String cause) -> failed(0, cause);
             case Invocation.NotStarted(String cause) -> {
-                String problem = "Function cannot be invoked: " + cause;
+                String problem = "Function cannot be invoked" + delivery.fromHere() + ": " + cause;
                 delivery.failed(problem);
                 retry(0, problem);
                 backOff();
@@ -386,14 +452,18 @@ final class Lane {
         }
     }
 
-    private void itemsFailed(List<String> identifiers) {
+    private void delivered(int records) {
+        settled = records;
+        delivery.delivered(records);
+    }
 
+    private void itemsFailed(List<String> identifiers) {
         Set<String> reported = new HashSet<>(identifiers);
         if (reported.isEmpty()) {
-            delivery.delivered(batchLsns.length);
+            delivered(batchLsns.length);
         } else if (new HashSet<>(batchNumbers).containsAll(reported)) {
             int done = (int) batchNumbers.stream().takeWhile(it -> !reported.contains(it)).count();
-            delivery.delivered(done);
+            delivered(done);
             failed(done, "it reported failed records");
         } else {
             failed(0, "it reported a record that is not in the batch");
@@ -441,6 +511,14 @@ final class Lane {
     }
 
     private void finish(Runnable ended) {
+        if (settled < batchLsns.length) {
+            Invariants.check(
+                    readLsn < batchLsns[settled],
+                    "a record that is neither delivered nor given up is read again",
+                    batchLsns[settled],
+                    readLsn);
+        }
+        settled = 0;
         batchLsns = new long[0];
         batchNumbers = List.of();
         unpark();

@@ -5,6 +5,7 @@ import static dev.stator.core.consumer.ConsumerTable.value;
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.Cursor;
 import dev.stator.core.consumer.Leases;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
@@ -12,18 +13,20 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One process's hold on one mapping. The mapping's item names its {@code holder}, and has the
- * holder's {@code checkpoint} and {@code progress}. All three change in one write, on the condition
- * that {@code serial} is unchanged. So cursors never pass a record that is not counted, and neither
- * a deposed holder nor a late write changes anything.
+ * holder's {@code checkpoint}, {@code progress} and {@code failures}. All change in one write, on
+ * the condition that {@code serial} is unchanged. So cursors never pass a record that is not
+ * counted, and neither a deposed holder nor a late write changes anything.
  *
  * <pre>
  * CLAIMING  until the item has no holder whose process exists
@@ -46,7 +49,7 @@ final class MappingRun {
     private final ConsumerContext context;
     private final ConsumerTable table;
     private final String holder;
-    private final Turns turns;
+    private final HeldFunction function;
     private final Runnable whenDone;
     private StoredMapping wanted;
     private boolean isHeld;
@@ -72,23 +75,32 @@ final class MappingRun {
     private long appliedRevision;
     private Optional<String> stopReason = Optional.empty();
     private List<Cursor> cursors = List.of();
+
+    /** Like the cursors, these are the delivery's while there is one. */
+    private List<Retry> retries = List.of();
+
+    private long retriesRevision;
+
+    /** The newest revision that has been seen since the mapping was claimed. */
+    private long seenRevision;
+
     private @Nullable Delivery delivery;
 
     /**
      * @param holder this process's id
-     * @param turns of the mapping's function. A run ends when the function changes
+     * @param function a run ends when the mapping gets another one
      */
     MappingRun(
             ConsumerContext context,
             StoredMapping wanted,
             String holder,
-            Turns turns,
+            HeldFunction function,
             Runnable whenDone) {
         this.context = context;
         this.table = new ConsumerTable(context.requests());
         this.wanted = wanted;
         this.holder = holder;
-        this.turns = turns;
+        this.function = function;
         this.whenDone = whenDone;
     }
 
@@ -135,6 +147,7 @@ final class MappingRun {
             return;
         }
         retireDelivery();
+        keepTrimAlarm();
         if (isCalling) {
             return;
         }
@@ -155,6 +168,15 @@ final class MappingRun {
         }
     }
 
+    /** An update acknowledges the alarm, unless it pauses or resumes the mapping. */
+    private void keepTrimAlarm() {
+        if (wanted.transition() == StoredMapping.State.ENABLING
+                || wanted.transition() == StoredMapping.State.DISABLING) {
+            totals.keepTrimAlarm(seenRevision, mapping().revision());
+        }
+        seenRevision = Math.max(seenRevision, mapping().revision());
+    }
+
     private void retireDelivery() {
         Delivery running = delivery;
         if (running == null) {
@@ -165,6 +187,7 @@ final class MappingRun {
         }
         if (running.isDrained()) {
             cursors = running.cursors();
+            retries = running.retries();
             stopReason = running.hasEnded() ? Optional.of(STREAM_ENDED) : stopReason;
             delivery = null;
         }
@@ -178,9 +201,11 @@ final class MappingRun {
                 appliedRevision = mapping.revision();
                 return;
             }
-            Delivery.Start start = new Delivery.Start(mapping, cursors, totals);
+            retries = retriesRevision == mapping.revision() ? retries : List.of();
+            retriesRevision = mapping.revision();
+            Delivery.Start start = new Delivery.Start(mapping, cursors, retries, totals);
             Runnable changed = () -> context.port().after(0, () -> step(false));
-            delivery = new Delivery(context, start, turns, changed);
+            delivery = new Delivery(context, start, function, changed);
             delivery.start();
         }
         if (delivery != null && !delivery.isStarting()) {
@@ -236,6 +261,15 @@ final class MappingRun {
                 cursors.add(Cursor.read(reader));
             }
         }
+        Failures past =
+                item.get("failures") instanceof AttributeValue.B(Bytes bytes)
+                        ? Failures.decode(bytes)
+                        : Failures.NONE;
+        totals.discardedAtMillis = past.discardedAtMillis();
+        retries = past.retries();
+        retriesRevision = past.revision();
+        seenRevision = appliedRevision;
+        savedCursors = cursors;
         hasClaimed = true;
         save(
                 holder,
@@ -268,8 +302,11 @@ final class MappingRun {
     }
 
     private void save(String nextHolder, Runnable then) {
-        saved = progress();
-        savedCursors = cursors();
+        MappingProgress progress = progress();
+        List<Cursor> reached = cursors();
+        checkFollowsSaved(progress, reached);
+        saved = progress;
+        savedCursors = reached;
         savedInvocations = totals.invocations;
         savedUnread = totals.unread;
         savedAtNanos = context.port().nowNanos();
@@ -280,18 +317,7 @@ final class MappingRun {
         isCalling = true;
         isSaved = false;
         table.write(
-                new ConsumerTable.Write(
-                        key(),
-                        "SET #serial = :next, #holder = :holder, #checkpoint = :checkpoint,"
-                                + " #progress = :progress",
-                        "attribute_exists(#mapping)"
-                                + " AND (attribute_not_exists(#serial) OR #serial = :serial)",
-                        Map.of(
-                                ":serial", value(serial),
-                                ":next", value(serial + 1),
-                                ":holder", value(nextHolder),
-                                ":checkpoint", new AttributeValue.B(checkpoint.toBytes()),
-                                ":progress", MappingItems.encode(saved))),
+                writeOf(nextHolder, checkpoint.toBytes()),
                 () -> {
                     serial++;
                     failures = 0;
@@ -300,6 +326,50 @@ final class MappingRun {
                     then.run();
                 },
                 this::failed);
+    }
+
+    /** No save takes a count or a cursor back. */
+    private void checkFollowsSaved(MappingProgress next, List<Cursor> reached) {
+        Invariants.check(
+                next.delivered() >= saved.delivered()
+                        && next.givenUp() >= saved.givenUp()
+                        && next.trimmed() >= saved.trimmed(),
+                "a mapping's counts only rise",
+                saved,
+                next);
+        Map<String, Cursor> before = new TreeMap<>();
+        savedCursors.forEach(cursor -> before.put(cursor.shardId(), cursor));
+        for (Cursor cursor : reached) {
+            Cursor old = before.getOrDefault(cursor.shardId(), cursor);
+            Invariants.check(
+                    cursor.lowestLsn() >= old.lowestLsn(),
+                    "a saved cursor never goes back",
+                    old,
+                    cursor);
+        }
+    }
+
+    private ConsumerTable.Write writeOf(String nextHolder, Bytes checkpoint) {
+        String update =
+                "SET #serial = :next, #holder = :holder, #checkpoint = :checkpoint,"
+                        + " #progress = :progress";
+        Map<String, AttributeValue> values = new TreeMap<>();
+        values.put(":serial", value(serial));
+        values.put(":next", value(serial + 1));
+        values.put(":holder", value(nextHolder));
+        values.put(":checkpoint", new AttributeValue.B(checkpoint));
+        values.put(":progress", MappingItems.encode(saved));
+        if (context.port().featureLevel() >= FeatureLevel.TRIGGER_HANDOVERS) {
+            List<Retry> open = delivery == null ? retries : delivery.retries();
+            Failures now = new Failures(totals.discardedAtMillis, retriesRevision, open);
+            update += ", #failures = :failures";
+            values.put(":failures", new AttributeValue.B(now.encode()));
+        }
+        return new ConsumerTable.Write(
+                key(),
+                update,
+                "attribute_exists(#mapping) AND (attribute_not_exists(#serial) OR #serial = :serial)",
+                values);
     }
 
     /** The next tick tries again. */

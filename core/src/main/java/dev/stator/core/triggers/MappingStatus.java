@@ -11,7 +11,9 @@ package dev.stator.core.triggers;
  * @param givenUp counts records
  * @param trimmed counts records; it is an upper estimate from sequence numbers
  * @param isTrimAlarmDue true for 24 hours after records were trimmed, or until the mapping is
- *     updated
+ *     updated other than by a pause or a resumption
+ * @param isDiscardAlarmDue true for an hour after records were given up without a failure
+ *     destination
  */
 public record MappingStatus(
         Mapping mapping,
@@ -20,4 +22,5 @@ public record MappingStatus(
         long errors,
         long givenUp,
         long trimmed,
-        boolean isTrimAlarmDue) {}
+        boolean isTrimAlarmDue,
+        boolean isDiscardAlarmDue) {}

@@ -11,6 +11,8 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyHash;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +102,21 @@ final class ShardDelivery {
         return lanes.stream().mapToLong(Lane::oldestMillis).reduce(unreadSinceMillis, Math::min);
     }
 
+    List<Retry> retries() {
+        List<Retry> all = new ArrayList<>();
+        for (int i = 0; i < lanes.size(); i++) {
+            lanes.get(i).retryAs(lanes.size(), i).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /** To be called before the first read. */
+    void resume(Retry retry) {
+        if (retry.lanes() == lanes.size()) {
+            lanes.get(retry.lane()).resume(retry);
+        }
+    }
+
     void dropQueues() {
         lanes.forEach(Lane::dropQueue);
     }
@@ -126,6 +143,14 @@ final class ShardDelivery {
     void advance() {
         Cursor now = new Cursor(id(), lanes.stream().map(Lane::doneLsn).toList());
         if (!now.equals(cursor)) {
+            lanes.forEach(Lane::checkProgress);
+            Invariants.check(
+                    now.lowestLsn() >= cursor.lowestLsn(), "a cursor never goes back", cursor, now);
+            Invariants.check(
+                    !now.isAtEnd() || lanes.stream().allMatch(Lane::isIdle),
+                    "a shard ends when no record is queued or under way",
+                    cursor,
+                    headLsn);
             cursor = now;
             delivery.moved(this, now);
         }
@@ -234,6 +259,9 @@ final class ShardDelivery {
             delivery.trimmed(id(), trimmedLsn - Math.max(countedLsn, cursor.lowestLsn()));
             countedLsn = trimmedLsn;
         }
+        if (page.trimmed() > 0) {
+            taking.forEach(lane -> lane.accountFor(page.toLsn()));
+        }
         for (StreamRecord record : page.records()) {
             long lsn = ShardReader.lsnOf(record);
             Lane lane = laneOf(record);
@@ -247,6 +275,7 @@ final class ShardDelivery {
                 toLsn = lsn - 1;
                 break;
             }
+            lane.sees(lsn);
             Optional<Bytes> encoded = delivery.encode(record);
             if (encoded.isPresent() && !lane.offer(lsn, record.change(), encoded.get())) {
                 recordBytes = (long) encoded.get().size() + Lane.RECORD_OVERHEAD_BYTES;

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** What has become of a mapping's records. It is saved together with the cursors. */
 final class Totals {
     private static final long TRIM_ALARM_MILLIS = TimeUnit.HOURS.toMillis(24);
+    private static final long DISCARD_ALARM_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     long delivered;
     long givenUp;
@@ -19,6 +20,9 @@ final class Totals {
 
     /** How many entries of a disabled stream are lost if it expires now. */
     long unread;
+
+    /** When records were last given up without a failure destination, or zero. */
+    long discardedAtMillis;
 
     private long trimmed;
     private long trimmedAtMillis;
@@ -37,6 +41,13 @@ final class Totals {
         trimmedInRevision = mapping.revision();
     }
 
+    /** Lets the alarm for trimmed records last from one revision into a later one. */
+    void keepTrimAlarm(long fromRevision, long toRevision) {
+        if (trimmedInRevision > 0 && trimmedInRevision >= fromRevision) {
+            trimmedInRevision = Math.max(trimmedInRevision, toRevision);
+        }
+    }
+
     MappingProgress progress(long revision, String result, Optional<String> stopReason) {
         return new MappingProgress(revision, result, stopReason, delivered, givenUp, trimmed);
     }
@@ -45,8 +56,17 @@ final class Totals {
         boolean isAlarmDue =
                 trimmedInRevision == mapping.revision()
                         && nowMillis - trimmedAtMillis < TRIM_ALARM_MILLIS;
+        boolean hasDiscarded =
+                discardedAtMillis != 0 && nowMillis - discardedAtMillis < DISCARD_ALARM_MILLIS;
         return new MappingStatus(
-                mapping, oldestAgeMillis, invocations, errors, givenUp, trimmed, isAlarmDue);
+                mapping,
+                oldestAgeMillis,
+                invocations,
+                errors,
+                givenUp,
+                trimmed,
+                isAlarmDue,
+                hasDiscarded);
     }
 
     /** Writes what {@link #progress} lacks. */

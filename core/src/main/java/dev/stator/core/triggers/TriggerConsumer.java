@@ -7,6 +7,7 @@ import dev.stator.core.consumer.RequestPort;
 import dev.stator.core.wire.FeatureLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * thread. It needs no ticks, and stays idle below the feature level of triggers.
  *
  * <p>It runs the mappings of the functions whose {@linkplain Leases lease} it holds. Once a second
- * it looks for changed mappings, sends its heartbeat, and saves the cursors that have moved.
+ * it looks for changed mappings, sends its heartbeat, and saves the cursors that have moved. It
+ * {@linkplain Handovers hands on} a function that it cannot reach.
  */
 public final class TriggerConsumer {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -29,8 +31,9 @@ public final class TriggerConsumer {
     private final ConsumerContext context;
     private final MappingWatch watch;
     private final Leases leases;
+    private final Handovers handovers;
     private final SortedMap<String, MappingRun> runs = new TreeMap<>();
-    private final SortedMap<String, Turns> turns = new TreeMap<>();
+    private final SortedMap<String, HeldFunction> functions = new TreeMap<>();
 
     /** The concurrency of the functions that have mappings; zero if one is not known here. */
     private final SortedMap<String, Integer> concurrencies = new TreeMap<>();
@@ -48,6 +51,12 @@ public final class TriggerConsumer {
 
     /**
      * @param runId differs for each run of each process, such as a random UUID
+     * @param node the node's name, for the mappings' results; empty if the process is the whole
+     *     cluster
+     */
+    public record Identity(String runId, Optional<String> node) {}
+
+    /**
      * @param memoryBytes bounds the encoded records that wait or are being sent. One mapping takes
      *     a third at most, so events of 6 MB need 18 MiB. The calls take as much again
      */
@@ -55,11 +64,12 @@ public final class TriggerConsumer {
             ConsumerPort port,
             RequestPort requests,
             FunctionPort functions,
-            String runId,
+            Identity identity,
             long memoryBytes) {
         Turns.Memory calls = new Turns.Memory(memoryBytes);
         context =
                 new ConsumerContext(
+                        identity.node(),
                         port,
                         requests,
                         functions,
@@ -69,7 +79,8 @@ public final class TriggerConsumer {
                         new FilterBudget(port));
         ConsumerTable table = new ConsumerTable(requests);
         watch = new MappingWatch(port, new MappingStore(table), this::changed);
-        leases = new Leases(port, table, runId);
+        leases = new Leases(port, table, identity.runId());
+        handovers = new Handovers(port, leases);
     }
 
     public void start() {
@@ -166,6 +177,7 @@ public final class TriggerConsumer {
                 this::wantedLeases,
                 () -> {
                     isInRound = false;
+                    handovers.review(functions);
                     assign();
                     if (stopped != null && runs.isEmpty() && leases.id().isEmpty()) {
                         hasStopped = true;
@@ -184,10 +196,12 @@ public final class TriggerConsumer {
             boolean knows = context.concurrency(run.mapping()) > 0;
             wanted.merge(functionOf(run.mapping()), knows, Boolean::logicalOr);
         }
-        turns.entrySet()
-                .removeIf(each -> each.getValue().isIdle() && !wanted.containsKey(each.getKey()));
-        turns.forEach(
-                (function, calls) -> wanted.merge(function, !calls.isIdle(), Boolean::logicalOr));
+        functions
+                .entrySet()
+                .removeIf(each ->
+                        each.getValue().turns.isIdle() && !wanted.containsKey(each.getKey()));
+        functions.forEach((name, function) ->
+                wanted.merge(name, !function.turns.isIdle(), Boolean::logicalOr));
         return wanted;
     }
 
@@ -204,29 +218,50 @@ public final class TriggerConsumer {
             String function = functionOf(run.mapping());
             if (latest != null
                     && functionOf(latest.mapping()).equals(function)
-                    && leases.holds(function)
+                    && mayRun(function)
                     && leases.id().equals(run.holder())) {
                 run.follow(latest);
             } else {
                 run.leave();
             }
         }
+        functions.forEach(this::passIfDrained);
         mappings.forEach((uuid, stored) -> {
-            if (!runs.containsKey(uuid) && leases.holds(functionOf(stored.mapping()))) {
+            if (!runs.containsKey(uuid) && mayRun(functionOf(stored.mapping()))) {
                 begin(stored);
             }
         });
         context.memory().divideAmong(runs.size());
-        turns.values().forEach(Turns::grant);
+        functions.values().forEach(function -> function.turns.grant());
+    }
+
+    private boolean mayRun(String function) {
+        return leases.holds(function) && !handovers.isLeaving(function);
+    }
+
+    private void passIfDrained(String name, HeldFunction function) {
+        if (isDrained(name) && function.turns.isIdle()) {
+            handovers.takeSuccessor(name).ifPresent(successor -> leases.pass(name, successor));
+            context.port().after(0, this::startRound);
+        }
+        if (!leases.holds(name)) {
+            function.forgetObstacles();
+        }
+    }
+
+    private boolean isDrained(String function) {
+        return handovers.isLeaving(function)
+                && runs.values().stream()
+                        .noneMatch(run -> functionOf(run.mapping()).equals(function));
     }
 
     private void begin(StoredMapping stored) {
         String uuid = stored.mapping().uuid();
-        Turns calls =
-                turns.computeIfAbsent(
+        HeldFunction function =
+                functions.computeIfAbsent(
                         functionOf(stored.mapping()),
-                        name -> new Turns(() -> callsMax(name), context.calls()));
-        MappingRun run = new MappingRun(context, stored, leases.id(), calls, () -> ended(uuid));
+                        name -> new HeldFunction(new Turns(() -> callsMax(name), context.calls())));
+        MappingRun run = new MappingRun(context, stored, leases.id(), function, () -> ended(uuid));
         runs.put(uuid, run);
         run.follow(stored);
     }
@@ -236,9 +271,11 @@ public final class TriggerConsumer {
     }
 
     private void ended(String uuid) {
-        runs.remove(uuid);
+        MappingRun run = runs.remove(uuid);
         if (stopped != null) {
             context.port().after(0, this::startRound);
+        } else if (run != null && isDrained(functionOf(run.mapping()))) {
+            context.port().after(0, this::assign);
         }
     }
 

@@ -32,11 +32,11 @@ import java.util.Optional;
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
- * 11  queues as failure destinations
+ * 11  queues as failure destinations, retries of triggers that move between routers
  * </pre>
  *
- * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with each
- * release that writes or sends something new.
+ * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
+ * each release that writes or sends something new.
  */
 public final class FeatureLevel {
     public static final int FIRST = 1;
@@ -205,6 +205,12 @@ public final class FeatureLevel {
 
     /** The failure destination of a mapping can be a queue. */
     public static final int FAILURE_QUEUES = 11;
+
+    /**
+     * A mapping's item holds its retries and when it last discarded records, and routers hand
+     * functions to each other.
+     */
+    public static final int TRIGGER_HANDOVERS = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

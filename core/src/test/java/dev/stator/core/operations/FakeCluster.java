@@ -102,6 +102,9 @@ final class FakeCluster {
     /** When requests arrive. */
     long nowMillis = NOW_MILLIS;
 
+    /** The account of the requests. All accounts see the same tables. */
+    String caller = ACCOUNT;
+
     int partitionsPerTable = 4;
     int callsUnderWay;
     int mostCallsUnderWay;
@@ -251,7 +254,7 @@ final class FakeCluster {
 
         @Override
         public String accountId() {
-            return ACCOUNT;
+            return caller;
         }
 
         @Override

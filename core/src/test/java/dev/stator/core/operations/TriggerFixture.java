@@ -28,6 +28,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.StreamViewType;
+import dev.stator.model.table.SystemAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,11 +65,12 @@ abstract class TriggerFixture {
     Optional<String> bucketFailure = Optional.empty();
     int concurrency = 1;
     int recordBytes = 100;
+    IntUnaryOperator bytesOf = _ -> recordBytes;
     int filterSteps;
     int encodings;
     Predicate<ApiRequest> fails = _ -> false;
     long memoryBytes = 32 << 20;
-    int featureLevel = FeatureLevel.TRIGGERS;
+    int featureLevel = FeatureLevel.HIGHEST;
 
     /** The requests of all consumers. */
     final List<ApiRequest> requests = new ArrayList<>();
@@ -96,6 +99,8 @@ abstract class TriggerFixture {
         int retries = MappingSettings.UNLIMITED;
         boolean bisects;
         boolean passesOddOnly;
+        boolean hasBucket = true;
+        String account = FakeCluster.ACCOUNT;
         StartingPosition start = StartingPosition.TRIM_HORIZON;
 
         MappingSettings build() {
@@ -110,7 +115,9 @@ abstract class TriggerFixture {
                     bisects,
                     true,
                     passesOddOnly ? List.of("odd") : List.of(),
-                    Optional.of(new FailureDestination.Bucket("bucket")));
+                    hasBucket
+                            ? Optional.of(new FailureDestination.Bucket("bucket"))
+                            : Optional.empty());
         }
     }
 
@@ -118,8 +125,16 @@ abstract class TriggerFixture {
 
     /** A process with a consumer. */
     final class Host implements ConsumerPort, RequestPort, FunctionPort {
+        final String node = "run" + ++starts;
         final TriggerConsumer consumer =
-                new TriggerConsumer(this, this, this, "run" + ++starts, memoryBytes);
+                new TriggerConsumer(
+                        this,
+                        this,
+                        this,
+                        new TriggerConsumer.Identity(node, Optional.of(node)),
+                        memoryBytes);
+        Predicate<String> lists = _ -> true;
+        boolean reachesBucket = true;
         boolean isAlive = true;
         boolean isCutOff;
         boolean knowsFunctions = true;
@@ -174,13 +189,24 @@ abstract class TriggerFixture {
             if (isCutOff || fails.test(request)) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
             } else {
-                after(MILLI, () -> runNow(request, answered, failed));
+                after(
+                        MILLI,
+                        () -> {
+                            cluster.caller =
+                                    accountId.equals(SystemAccount.ID)
+                                            ? FakeCluster.ACCOUNT
+                                            : accountId;
+                            runNow(request, answered, failed);
+                            cluster.caller = FakeCluster.ACCOUNT;
+                        });
             }
         }
 
         @Override
         public OptionalInt concurrency(String accountId, String functionName) {
-            return knowsFunctions ? OptionalInt.of(concurrency) : OptionalInt.empty();
+            return knowsFunctions && lists.test(accountId)
+                    ? OptionalInt.of(concurrency)
+                    : OptionalInt.empty();
         }
 
         @Override
@@ -197,8 +223,9 @@ abstract class TriggerFixture {
                     Item item = record.change().images().newImage().orElseThrow();
                     int number = Integer.parseInt(ConsumerTable.text(item, "number"));
                     sequenceNumbers.put(number, record.change().sequenceNumber());
-                    String text = number + " ".repeat(recordBytes);
-                    return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, recordBytes))
+                    int bytes = bytesOf.applyAsInt(number);
+                    String text = number + " ".repeat(bytes);
+                    return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, bytes))
                             .filter(_ ->
                                     number % 2 == 1
                                             || mapping.settings().filterPatterns().isEmpty());
@@ -237,7 +264,7 @@ abstract class TriggerFixture {
 
         @Override
         public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
-            Optional<String> failure = bucketFailure;
+            Optional<String> failure = reachesBucket ? bucketFailure : Optional.of("unreachable");
             if (failure.isEmpty()) {
                 bucket.add(batch);
             }
@@ -324,7 +351,7 @@ abstract class TriggerFixture {
         Mapping mapping =
                 new Mapping(
                         uuid,
-                        FakeCluster.ACCOUNT,
+                        settings.account,
                         FakeCluster.REGION,
                         new StreamName(TABLE, label),
                         settings.start,

@@ -13,6 +13,10 @@ import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.MappingProgress;
 import dev.stator.core.triggers.StoredMapping.State;
 import dev.stator.model.Item;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** What one mapping may cost the others, and how it shows that it is held up. */
@@ -109,6 +113,90 @@ class TriggerIsolationTest extends TriggerFixture {
         }
 
         assertThat(bucket).isEmpty();
+    }
+
+    /** As in a server of 512 MiB, the pool has room for ten of the large records. */
+    @Test
+    void fortyFunctionsThatStopReadingTogetherDelayAnotherByLessThanASecond() {
+        memoryBytes = 6_400_000;
+        concurrency = 10;
+        settings.lanes = 10;
+        createTable(1);
+        for (int i = 0; i < 40; i++) {
+            settings.function = "stalled" + i;
+            create("a" + i);
+        }
+        settings.function = FUNCTION;
+        create(ID);
+        start();
+        put(1);
+        pass(2);
+        Predicate<Event> isHealthy = event -> event.mapping().uuid().equals(ID);
+        // A small event fits into the buffers of a connection that nobody reads.
+        sendMillis =
+                event ->
+                        isHealthy.test(event) || event.numbers().stream().allMatch(n -> n % 5 != 2)
+                                ? 1L
+                                : 900_000L;
+        callMillis = event -> isHealthy.test(event) ? 5L : 900_000L;
+        bytesOf = number -> number % 5 == 2 ? 380_000 : 20_000;
+
+        Map<Integer, Long> putMillis = new TreeMap<>();
+        Map<Integer, Long> delayMillis = new TreeMap<>();
+        function =
+                event -> {
+                    if (isHealthy.test(event)) {
+                        event.numbers()
+                                .forEach(n ->
+                                        delayMillis.put(
+                                                n,
+                                                cluster.nowMillis - putMillis.getOrDefault(n, 0L)));
+                    }
+                    return SUCCESS;
+                };
+
+        for (int number = 2; number <= 20; number++) {
+            String pad = "x".repeat(bytesOf.applyAsInt(number));
+            putMillis.put(number, cluster.nowMillis);
+            cluster.end(
+                    Requests.put(
+                            TABLE,
+                            TestItems.item("a", "k" + number, "number", "" + number, "b", pad)));
+            pass(0.1);
+        }
+        pass(3);
+
+        assertThat(delayMillis.values()).hasSize(19).allMatch(millis -> millis < 600);
+    }
+
+    @Test
+    void aStalledCallShowsInItsResultAndInThatOfAMappingThatWaitsForIt() {
+        createTable(1);
+        create("stalled");
+        put(1);
+        start();
+        pass(2);
+        callMillis = _ -> 130_000L;
+        put(1);
+        pass(8);
+        assertThat(progress("stalled").lastResult()).isEqualTo("OK");
+        createTableAgain();
+        create(ID);
+
+        pass(5);
+        assertThat(progress("stalled").lastResult())
+                .isEqualTo("PROBLEM: Function call from node run1 has had no answer for over 10 s");
+        pass(110);
+        assertThat(progress(ID).lastResult())
+                .isEqualTo(
+                        "PROBLEM: Records wait for the function's concurrency: another mapping's call"
+                                + " from node run1 has had no answer for over 2 min");
+
+        callMillis = _ -> 5L;
+        pass(10);
+        assertThat(List.of(progress("stalled"), progress(ID)))
+                .map(MappingProgress::lastResult)
+                .containsOnly("OK");
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.Mapping.StartingPosition;
 import dev.stator.core.triggers.StoredMapping;
 import dev.stator.core.triggers.StoredMapping.State;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.SystemAccount;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +34,7 @@ class TriggerLifecycleTest extends TriggerFixture {
 
     @Test
     void withoutMappingsItOnlyLooksAndBelowItsLevelNotEvenThat() {
-        featureLevel--;
+        featureLevel = FeatureLevel.TRIGGERS - 1;
         start();
         pass(5.5);
         assertThat(requests).isEmpty();
@@ -213,9 +214,42 @@ class TriggerLifecycleTest extends TriggerFixture {
         pass(12);
         assertThat(third.consumer.status().getFirst().isTrimAlarmDue()).isTrue();
 
+        for (State state : List.of(State.DISABLING, State.ENABLING)) {
+            settings.isEnabled = state == State.ENABLING;
+            update(ID, state);
+            pass(2);
+            assertThat(third.consumer.status().getFirst().isTrimAlarmDue()).isTrue();
+        }
+
         update(ID, State.UPDATING);
         pass(2);
         assertThat(third.consumer.status().getFirst().isTrimAlarmDue()).isFalse();
+    }
+
+    @Test
+    void recordsThatAreDiscardedRaiseAnAlarmForAnHourAlsoInTheNextProcess() {
+        settings.retries = 0;
+        function = _ -> FAILURE;
+        Host first = begin(1);
+        put(1);
+        pass(2);
+        assertThat(stored().progress().givenUp()).isOne();
+        assertThat(first.consumer.status().getFirst().isDiscardAlarmDue()).isFalse();
+
+        settings.hasBucket = false;
+        update(ID, State.UPDATING);
+        pass(2);
+        put(1);
+        pass(2);
+        assertThat(first.consumer.status().getFirst().isDiscardAlarmDue()).isTrue();
+
+        first.isAlive = false;
+        Host second = start();
+        pass(12);
+        cluster.nowMillis += 3_580_000;
+        assertThat(second.consumer.status().getFirst().isDiscardAlarmDue()).isTrue();
+        pass(10);
+        assertThat(second.consumer.status().getFirst().isDiscardAlarmDue()).isFalse();
     }
 
     @Test

@@ -218,7 +218,7 @@ final class EmbeddedRegion {
         routers.awaitReadiness();
         Objects.requireNonNull(nodes).awaitLevel();
         health().start();
-        triggers.start(); // A seed waits until its triggers read.
+        triggers.start(Optional.empty()); // A seed waits until its triggers read.
     }
 
     /** Loads the seed before any client is served. The next start completes an interrupted load. */

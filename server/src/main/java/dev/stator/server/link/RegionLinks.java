@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,7 +78,7 @@ public final class RegionLinks implements AutoCloseable {
         this.peers = peers;
         memoryBytes = memory.replicationBytes();
         loop = new ConsumerLoop("replicator", featureLevel, router);
-        gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop);
+        gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop.timer());
         report = new ReplicationReport(region, List.of(), 0);
         for (PeerEntry peer : peers) {
             PeerClient client =
@@ -177,7 +178,8 @@ public final class RegionLinks implements AutoCloseable {
     }
 
     public List<Condition> conditions() {
-        return report().conditions(links());
+        return Stream.concat(loop.conditions().stream(), report().conditions(links()).stream())
+                .toList();
     }
 
     private ReplicationReport report() {

@@ -336,7 +336,7 @@ final class NodeProcess implements RunningServer {
             parts.push(part::handOver);
             triggers = Optional.of(part);
             watch.alarms().add(part::conditions);
-            part.start();
+            part.start(Optional.of(config.name()));
         }
     }
 

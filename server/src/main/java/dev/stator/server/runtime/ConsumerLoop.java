@@ -3,12 +3,16 @@ package dev.stator.server.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.core.alarms.Condition;
 import dev.stator.core.consumer.ConsumerPort;
 import dev.stator.core.consumer.RequestPort;
 import dev.stator.interchange.Shown;
+import dev.stator.replication.Invariants;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,6 +26,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The owner thread of a consumer of streams, with a router of its own, so that the consumer holds
  * up no client. The thread starts with the first task.
+ *
+ * <p>A task that fails raises an alarm for as long as the process runs. A violated invariant also
+ * stops the consumer. Its heartbeats end, so other processes continue from its saved cursors, and
+ * this one still serves clients.
  */
 public final class ConsumerLoop implements ConsumerPort, Executor {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerLoop.class);
@@ -37,6 +45,8 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
     /** Owned by the loop. */
     private boolean isStopping;
 
+    private volatile List<Condition> conditions = List.of();
+
     /**
      * @param router returns the ports, by region, of a router that runs on the given loop
      */
@@ -45,7 +55,13 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
             IntSupplier featureLevel,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.name = name;
-        this.loop = new DefaultEventLoop(new DefaultThreadFactory(name, true));
+        this.loop =
+                new DefaultEventLoop(new DefaultThreadFactory(name, true)) {
+                    @Override
+                    public void execute(Runnable task) {
+                        super.execute(() -> watch(task));
+                    }
+                };
         this.featureLevel = featureLevel;
         this.requestsByRegion = router.apply(loop);
     }
@@ -69,15 +85,30 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
         loop.schedule(() -> run(task), delayNanos, NANOSECONDS);
     }
 
-    /** The loop would keep the exception of a scheduled task to itself. */
     private void run(Runnable task) {
+        if (!isStopping) {
+            watch(task);
+        }
+    }
+
+    /** The loop would keep the exception of a scheduled task to itself. */
+    private void watch(Runnable task) {
         try {
-            if (!isStopping) {
-                task.run();
-            }
+            task.run();
         } catch (RuntimeException bug) {
             LOG.error("a task of the {} failed", name, bug);
+            if (!isStopping) {
+                isStopping = bug instanceof Invariants.Violation;
+                String what = isStopping ? "stopped by an internal error" : "an internal error";
+                String message = what + ": " + Shown.text(bug.toString(), LOGGED_LENGTH_MAX);
+                conditions = List.of(new Condition(AlarmKind.CONSUMER_FAILED, name, message));
+            }
         }
+    }
+
+    /** Returns the alarm for a task that has failed. Any thread may call it. */
+    public List<Condition> conditions() {
+        return conditions;
     }
 
     /** Asks the loop from another thread, and returns the previous answer if it is busy or gone. */

@@ -57,6 +57,14 @@ record TriggerReport(List<MappingStatus> mappings, long heldBytes) {
                                 status,
                                 "the oldest undelivered record is " + ageSeconds + " s old"));
             }
+            if (status.isDiscardAlarmDue()) {
+                all.add(
+                        condition(
+                                AlarmKind.TRIGGER_RECORDS_DISCARDED,
+                                status,
+                                "records were discarded without a failure destination; given up so far: "
+                                        + status.givenUp()));
+            }
             if (status.isTrimAlarmDue()) {
                 all.add(
                         condition(

@@ -54,6 +54,7 @@ public final class Triggers implements AutoCloseable {
 
     private final RequestPort requests;
     private volatile boolean isStarted;
+    private volatile Optional<String> node = Optional.empty();
     private volatile @Nullable Running running;
     private volatile TriggerReport report = new TriggerReport(List.of(), 0);
 
@@ -78,7 +79,12 @@ public final class Triggers implements AutoCloseable {
         this.requests = loop.requestsIn(ClientAccess.DEFAULT_REGION);
     }
 
-    public void start() {
+    /**
+     * @param node the node's name, for the mappings' results; empty if the process is the whole
+     *     cluster
+     */
+    public void start(Optional<String> node) {
+        this.node = node;
         isStarted = true;
         watch.ifPresent(FileWatch::start);
         if (!functions.mayHaveFunctions()) {
@@ -107,9 +113,9 @@ public final class Triggers implements AutoCloseable {
     private void run() {
         if (running == null) {
             Invoker invoker = new Invoker(functions, buckets, loop.timer());
+            var identity = new TriggerConsumer.Identity(UUID.randomUUID().toString(), node);
             TriggerConsumer consumer =
-                    new TriggerConsumer(
-                            loop, requests, invoker, UUID.randomUUID().toString(), memoryBytes / 2);
+                    new TriggerConsumer(loop, requests, invoker, identity, memoryBytes / 2);
             running = new Running(consumer, invoker);
             consumer.start();
         }
@@ -130,7 +136,8 @@ public final class Triggers implements AutoCloseable {
     }
 
     public List<Condition> conditions() {
-        return Stream.concat(report().conditions().stream(), functions.conditions().stream())
+        return Stream.of(loop.conditions(), report().conditions(), functions.conditions())
+                .flatMap(List::stream)
                 .toList();
     }
 

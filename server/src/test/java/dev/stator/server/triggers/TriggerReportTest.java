@@ -13,7 +13,14 @@ class TriggerReportTest {
     private static MappingStatus status(
             String uuid, boolean isEnabled, long ageSeconds, boolean isTrimmed) {
         return new MappingStatus(
-                Mappings.of(uuid, isEnabled), ageSeconds * 1_000, 4, 3, 2, 1, isTrimmed);
+                Mappings.of(uuid, isEnabled),
+                ageSeconds * 1_000,
+                4,
+                3,
+                2,
+                1,
+                isTrimmed,
+                uuid.equals("a"));
     }
 
     @Test
@@ -26,7 +33,10 @@ class TriggerReportTest {
 
         assertThat(new TriggerReport(mappings, 0).conditions())
                 .map(condition -> condition.kind().title() + " " + condition.subject())
-                .containsExactly("TriggerBehind mapping b", "TriggerRecordsTrimmed mapping c");
+                .containsExactly(
+                        "TriggerRecordsDiscarded mapping a",
+                        "TriggerBehind mapping b",
+                        "TriggerRecordsTrimmed mapping c");
     }
 
     @Test

@@ -97,6 +97,10 @@ public final class TriggerProcess implements ConsumerPort, RequestPort {
 
     @Override
     public int featureLevel() {
+        if (host.hasLevel(FeatureLevel.TRIGGER_HANDOVERS)
+                && host.bug() != PlantedBug.KEEP_UNREACHABLE_FUNCTION) {
+            return FeatureLevel.TRIGGER_HANDOVERS;
+        }
         return host.hasLevel(FeatureLevel.TRIGGERS)
                 ? FeatureLevel.TRIGGERS
                 : FeatureLevel.TRIGGERS - 1;

@@ -190,6 +190,7 @@ public enum RareEvent {
     CLUSTER_RESTORED("a new cluster restores the archive of a lost one"),
     HISTORY_ASKED_FOR("restore-cluster asks which of two histories is meant"),
     CONSUMER_EXPIRED("a stream consumer declares another one dead"),
+    FUNCTION_UNREACHABLE("a router that never reaches the functions calls one"),
     BATCH_GIVEN_UP("a trigger gives up a batch"),
     LINK_CUT("the link between two regions is cut"),
     REPLICA_ADDED("a global table gets a replica"),

@@ -29,6 +29,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -39,7 +40,8 @@ import java.util.stream.Stream;
 
 /**
  * Two functions and a bucket. Until the faults stop they fail, stall and report failed records, and
- * one router does not know the second function.
+ * are down for seconds, and one router does not know the second function. In every other history,
+ * another router never reaches the functions or the bucket.
  */
 final class SimulatedFunctions implements TriggerProcess.Wiring {
     static final List<String> NAMES = List.of("first", "second");
@@ -48,6 +50,10 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     private static final Latency CALM_CALL = Latency.micros(200, 5_000);
     private static final int PADDING_BYTES_MAX = 1_500;
     private static final int ROUTERS_MIN = 3;
+    private static final long OUTAGE_NANOS_MAX = 8_000_000_000L;
+
+    /** One call in so many of those that go wrong begins an outage of its function. */
+    private static final int OUTAGE_ONE_IN = 12;
 
     /** After the last fault: until a node is back, its heartbeat has expired, and that is seen. */
     private static final long DOUBT_NANOS = 2 * ProgressChecker.RECOVERY_NANOS;
@@ -65,6 +71,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     /** The latest run on each node. */
     private final SortedMap<String, Run> runs = new TreeMap<>();
 
+    private final boolean hasCutOffRouter;
+    private final Map<String, Long> downUntilNanos = new TreeMap<>();
+
+    /** How often a function has failed a batch with this change, by mapping. */
+    private final Map<String, Map<Integer, Integer>> failures = new TreeMap<>();
+
     private long calmSinceNanos = Long.MAX_VALUE;
     private int starts;
 
@@ -76,10 +88,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         concurrency = random.nextBoolean() ? 1 : 2 + random.nextInt(4);
         memoryBytes = random.nextBoolean() ? 64 << 10 : 16 << 20;
         failingOneIn = List.of(4, 20, 1_000).get(random.nextInt(3));
+        hasCutOffRouter = random.nextBoolean();
     }
 
     void calm() {
         calmSinceNanos = simulation.nowNanos();
+        downUntilNanos.clear();
     }
 
     private boolean goesWrong() {
@@ -113,6 +127,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         private final String id;
         private final PlantedBug bug = workload.cluster().setup().bug();
         private final boolean knowsAll;
+        private final boolean isCutOff;
         private final TriggerConsumer consumer;
 
         Run(TriggerProcess process, String id) {
@@ -125,7 +140,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             knowsAll =
                     routers.size() < ROUTERS_MIN
                             || !routers.getFirst().name().equals(process.nodeName());
-            consumer = new TriggerConsumer(process, this, this, id, memoryBytes);
+            isCutOff =
+                    hasCutOffRouter
+                            && routers.size() >= ROUTERS_MIN
+                            && routers.get(1).name().equals(process.nodeName());
+            var identity = new TriggerConsumer.Identity(id, Optional.of(process.nodeName()));
+            consumer = new TriggerConsumer(process, this, this, identity, memoryBytes);
         }
 
         @Override
@@ -202,18 +222,33 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                     (calmSinceNanos == Long.MAX_VALUE ? CALL : CALM_CALL).draw(random),
                     () -> {
                         Invocation outcome = answer(call, records);
-                        boolean lies = bug == PlantedBug.FAILURE_AS_SUCCESS;
-                        process.execute(
-                                () -> then.accept(lies ? new Invocation.Succeeded() : outcome));
+                        process.execute(() -> then.accept(reported(outcome)));
                     });
             return () -> {}; // The function has the event at once.
         }
 
+        private Invocation reported(Invocation outcome) {
+            if (bug == PlantedBug.FAILURE_AS_SUCCESS) {
+                return new Invocation.Succeeded();
+            }
+            return bug == PlantedBug.UNSTARTED_AS_FAILURE
+                            && outcome instanceof Invocation.NotStarted(String cause)
+                    ? new Invocation.Failed(cause)
+                    : outcome;
+        }
+
         private Invocation answer(Call call, List<Bytes> records) {
+            if (!starts(call.mapping().settings().functionName())) {
+                checker.ended(call, 0);
+                return new Invocation.NotStarted("refused");
+            }
             if (!goesWrong()) {
                 checker.ended(call, records.size());
                 return new Invocation.Succeeded();
             }
+            call.changes()
+                    .forEach(change ->
+                            failuresOf(call.mapping()).merge(change.number(), 1, Integer::sum));
             if (call.mapping().settings().reportsItemFailures() && random.nextBoolean()) {
                 int processed = random.nextInt(records.size());
                 checker.ended(call, processed);
@@ -221,9 +256,45 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                         List.of(numberOf(records.getLast()), numberOf(records.get(processed))));
             }
             checker.ended(call, 0);
-            return random.nextInt(4) == 0
-                    ? new Invocation.NotStarted("refused")
-                    : new Invocation.Failed("thrown");
+            return new Invocation.Failed("thrown");
+        }
+
+        private boolean starts(String function) {
+            long nowNanos = simulation.nowNanos();
+            if (isCutOff) {
+                simulation.happened(RareEvent.FUNCTION_UNREACHABLE);
+                return false;
+            }
+            if (nowNanos < downUntilNanos.getOrDefault(function, Long.MIN_VALUE)) {
+                return false;
+            }
+            if (!goesWrong() || random.nextInt(4) != 0) {
+                return true;
+            }
+            if (random.nextInt(OUTAGE_ONE_IN) == 0) {
+                downUntilNanos.put(function, nowNanos + random.nextLong(OUTAGE_NANOS_MAX));
+            }
+            return false;
+        }
+
+        private Map<Integer, Integer> failuresOf(Mapping mapping) {
+            return failures.computeIfAbsent(mapping.uuid(), _ -> new TreeMap<>());
+        }
+
+        /** Only calls that have started use up retries. */
+        private void checkRetriesAreUsedUp(Mapping mapping, FailedBatch batch) {
+            Change first = changesOf(batch.records()).getFirst();
+            int failed = failuresOf(mapping).getOrDefault(first.number(), 0);
+            if (batch.reason() == FailedBatch.Reason.RETRIES_EXHAUSTED
+                    && failed <= mapping.settings().retriesMax()) {
+                checker.violated(
+                        "mapping %s gives up change %d after %d failures, with %d retries"
+                                .formatted(
+                                        mapping.uuid(),
+                                        first.number(),
+                                        failed,
+                                        mapping.settings().retriesMax()));
+            }
         }
 
         private static String numberOf(Bytes record) {
@@ -234,10 +305,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
 
         @Override
         public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
+            checkRetriesAreUsedUp(mapping, batch);
             simulation.after(
                     CALM_CALL.draw(random),
                     () -> {
-                        Optional<String> failure = Optional.of("down").filter(_ -> goesWrong());
+                        Optional<String> failure =
+                                Optional.of("down").filter(_ -> isCutOff || goesWrong());
                         if (failure.isEmpty()) {
                             simulation.happened(RareEvent.BATCH_GIVEN_UP);
                             checker.stored(mapping, changesOf(batch.records()));
