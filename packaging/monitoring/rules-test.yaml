@@ -6,6 +6,12 @@ tests:
     input_series:
       - {series: 'stator_alarm{job="stator", instance="bad", alarm="DiskLow", severity="warning", subject="beta", page="docs/reference/alarms.md#disklow"}', values: 1x90}
       - {series: 'up{job="stator", instance="bad"}', values: 0x90}
+      - {series: 'stator_trigger_invocations_total{job="stator", instance="bad", mapping="bad"}', values: 0+10x90}
+      - {series: 'stator_trigger_invocations_total{job="stator", instance="good", mapping="good"}', values: 0+10x90}
+      - {series: 'stator_trigger_errors_total{job="stator", instance="bad", mapping="bad"}', values: 0+6x90}
+      - {series: 'stator_trigger_errors_total{job="stator", instance="good", mapping="good"}', values: 0+4x90}
+      - {series: 'stator_trigger_discarded_records_total{job="stator", instance="bad", mapping="bad"}', values: 0x80 1x10}
+      - {series: 'stator_trigger_discarded_records_total{job="stator", instance="good", mapping="good"}', values: 1x90}
       - {series: 'up{job="stator", instance="good"}', values: 1x90}
       - {series: 'stator_overload_refusals_total{job="stator", instance="bad", cause="node"}', values: 0+5x90}
       - {series: 'stator_overload_refusals_total{job="stator", instance="good", cause="node"}', values: 7x90}
@@ -87,6 +93,8 @@ tests:
           - {labels: '{alertname="StatorClockOff", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPlainConnections", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPeersRefused", instance="bad"}', value: 1}
+          - {labels: '{alertname="StatorTriggerFails"}', value: 1}
+          - {labels: '{alertname="StatorTriggerGivesUp"}', value: 1}
   # Node c is dead for 10 minutes, and then runs but is cut off. Each is one warning.
   - interval: 1m
     input_series:
@@ -105,3 +113,15 @@ tests:
         expr: count by (alertname, severity) (ALERTS)
         exp_samples:
           - {labels: '{alertname="StatorAlarm", severity="warning"}', value: 1}
+  # A mapping that discards records moves from node a to node b. That is one alert throughout.
+  - interval: 1m
+    input_series:
+      - {series: 'stator_alarm{job="stator", instance="a", alarm="TriggerRecordsDiscarded", severity="warning", subject="mapping m"}', values: 1x4 stale}
+      - {series: 'stator_alarm{job="stator", instance="b", alarm="TriggerRecordsDiscarded", severity="warning", subject="mapping m"}', values: _x5 1x5}
+      - {series: 'stator_trigger_discarded_records_total{job="stator", instance="a", mapping="m"}', values: 0+1x4 stale}
+      - {series: 'stator_trigger_discarded_records_total{job="stator", instance="b", mapping="m"}', values: _x5 5+1x5}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, instance) (count_over_time(ALERTS[10m]))
+        exp_samples:
+          - {labels: '{alertname="StatorAlarm"}', value: 1}

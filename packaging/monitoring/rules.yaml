@@ -7,8 +7,10 @@ groups:
     rules:
       - alert: StatorAlarm
         # An unreachable node is one alert, and none if StatorDown reports it.
+        # The alarm of a trigger stays one alert while its mapping moves between nodes.
         expr: |
-          stator_alarm{alarm!="NodeUnheard"} == 1
+          stator_alarm{alarm!~"NodeUnheard|Trigger.*"} == 1
+          or max by (job, alarm, severity, subject, page) (max_over_time(stator_alarm{alarm=~"Trigger.*"}[1m]))
           or (
             max by (job, alarm, severity, subject, page) (stator_alarm{alarm="NodeUnheard"})
             unless on (job)
@@ -199,3 +201,19 @@ groups:
           summary: The node rejects connections from peers that do not prove their name.
           action: The node's log names the peers. Check the certificates of both ends.
           page: docs/reference/alarms.md#statorpeersrefused
+      - alert: StatorTriggerFails
+        # A mapping takes its counts along to another node, so the maximum is its total.
+        expr: delta(max by (job, account, table, function, mapping) (stator_trigger_errors_total)[5m:1m]) > 0.5 * delta(max by (job, account, table, function, mapping) (stator_trigger_invocations_total)[5m:1m])
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than half of the calls of an event source mapping fail or do not start.
+          action: The mapping's LastProcessingResult shows the cause. Repair the function, or the way to it.
+          page: docs/reference/alarms.md#statortriggerfails
+      - alert: StatorTriggerGivesUp
+        expr: delta(max by (job, account, table, function, mapping) (stator_trigger_discarded_records_total)[15m:1m]) > 0 unless on (job, mapping) label_replace(max_over_time(stator_alarm{alarm="TriggerRecordsDiscarded"}[1m]), "mapping", "$1", "subject", "mapping (.*)")
+        labels: {severity: warning}
+        annotations:
+          summary: An event source mapping has sent records to its failure destination.
+          action: Repair the function, and process the records that the destination names.
+          page: docs/reference/alarms.md#statortriggergivesup
