@@ -97,8 +97,7 @@ public final class TriggerProcess implements ConsumerPort, RequestPort {
 
     @Override
     public int featureLevel() {
-        if (host.hasLevel(FeatureLevel.TRIGGER_HANDOVERS)
-                && host.bug() != PlantedBug.KEEP_UNREACHABLE_FUNCTION) {
+        if (host.hasLevel(FeatureLevel.TRIGGER_HANDOVERS)) {
             return FeatureLevel.TRIGGER_HANDOVERS;
         }
         return host.hasLevel(FeatureLevel.TRIGGERS)

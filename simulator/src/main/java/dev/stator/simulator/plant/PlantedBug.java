@@ -53,7 +53,6 @@ public enum PlantedBug {
     FORGET_SHARD_PARENTS("a trigger reads a shard without waiting for its parent"),
     FAILURE_AS_SUCCESS("a trigger takes every answer of its function for a success"),
     UNSTARTED_AS_FAILURE("a call that has not started uses up a retry"),
-    KEEP_UNREACHABLE_FUNCTION("a router keeps a function that it cannot reach"),
     APPLY_OUT_OF_RANGE("a parent applies a write to a key that it has split off"),
     SERVE_FROM_BOTH_HALVES(
             "a parent goes on serving consistent reads of keys that it has split off"),
@@ -121,8 +120,7 @@ public enum PlantedBug {
     public boolean needsTriggers() {
         return this == FORGET_SHARD_PARENTS
                 || this == FAILURE_AS_SUCCESS
-                || this == UNSTARTED_AS_FAILURE
-                || this == KEEP_UNREACHABLE_FUNCTION;
+                || this == UNSTARTED_AS_FAILURE;
     }
 
     /** Whether the mistake shows only where partitions are split. */
