@@ -30,7 +30,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -66,7 +66,7 @@ public final class ClientConnection implements AutoCloseable {
     private final int answerBytesMax;
 
     private Duration connectTimeout;
-    private @Nullable InetAddress address;
+    private @Nullable InetSocketAddress address;
     private @Nullable Link link;
     private boolean hasConnected;
 

@@ -62,9 +62,12 @@ public final class Dialer {
      * @param forwarder the proxy that reads the requests; for TLS a proxy opens a tunnel instead
      */
     record Connected(
-            Socket plain, Socket socket, InetAddress address, Optional<HttpProxy> forwarder) {}
+            Socket plain,
+            Socket socket,
+            InetSocketAddress address,
+            Optional<HttpProxy> forwarder) {}
 
-    private record Experience(InetAddress address, boolean isGood) {}
+    private record Experience(InetSocketAddress address, boolean isGood) {}
 
     private record Outcome(@Nullable Connected connected, @Nullable IOException failure) {}
 
@@ -101,7 +104,7 @@ public final class Dialer {
     }
 
     /** Lets the next connection try this address last. */
-    void avoid(InetAddress address) {
+    void avoid(InetSocketAddress address) {
         last = new Experience(address, false);
     }
 
@@ -119,11 +122,14 @@ public final class Dialer {
     }
 
     /** After a bad address it begins with the next in a fixed order, so that each gets its turn. */
-    private List<InetAddress> addressesOf(String host) throws UnknownHostException {
-        List<InetAddress> all = new ArrayList<>(List.of(resolver.addressesOf(host)));
+    private List<InetSocketAddress> addressesOf(String host, int port) throws UnknownHostException {
+        List<InetSocketAddress> all = new ArrayList<>();
+        for (InetAddress address : resolver.addressesOf(host)) {
+            all.add(new InetSocketAddress(address, port));
+        }
         Experience known = last;
         if (known != null && all.contains(known.address())) {
-            all.sort(Comparator.comparing(InetAddress::getHostAddress));
+            all.sort(Comparator.comparing(InetSocketAddress::toString));
             Collections.rotate(all, -all.indexOf(known.address()) - (known.isGood() ? 0 : 1));
         }
         return all.subList(0, Math.min(all.size(), ADDRESSES_MAX));
@@ -152,8 +158,7 @@ public final class Dialer {
         }
 
         Connected run() throws IOException, InterruptedException {
-            // A proxy looks the server's name up itself, and may allow hosts by their names.
-            List<InetAddress> addresses = addressesOf(way.map(HttpProxy::host).orElse(peer.host()));
+            List<InetSocketAddress> addresses = addresses();
             long headStartNanos =
                     Math.min(
                             HEAD_START_NANOS,
@@ -187,13 +192,25 @@ public final class Dialer {
             throw telling;
         }
 
+        /**
+         * A proxy may know a name that this machine does not, and may allow hosts by their names.
+         */
+        private List<InetSocketAddress> addresses() throws UnknownHostException {
+            if (way.isPresent()) {
+                return addressesOf(way.get().host(), way.get().port());
+            }
+            return ofJava.type() == Proxy.Type.SOCKS
+                    ? List.of(peer.resolve())
+                    : addressesOf(peer.host(), peer.port());
+        }
+
         /** What a server has answered tells more than that another address is down. */
         private static boolean isOfServer(@Nullable IOException failure) {
             return failure instanceof SSLException
                     || failure instanceof ClientConnection.ProxyException;
         }
 
-        private void start(InetAddress address) {
+        private void start(InetSocketAddress address) {
             Socket plain = new Socket(ofJava.type() == Proxy.Type.SOCKS ? ofJava : Proxy.NO_PROXY);
             losers.add(plain);
             Thread.ofVirtual()
@@ -209,10 +226,9 @@ public final class Dialer {
                     });
         }
 
-        private Connected open(Socket plain, InetAddress address) throws IOException {
+        private Connected open(Socket plain, InetSocketAddress address) throws IOException {
             plain.setTcpNoDelay(true);
-            plain.connect(
-                    new InetSocketAddress(address, way.map(HttpProxy::port).orElse(peer.port())));
+            plain.connect(address);
             if (!isEncrypted) {
                 return new Connected(plain, plain, address, way);
             }
