@@ -14,11 +14,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.hc.client5.http.DnsResolver;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
+import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /**
  * Gives one node after the other SIGTERM and starts it again. Meanwhile clients write that have the
@@ -26,10 +31,10 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 final class RollingRestarts {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final int WRITES = 20;
+    private static final int WRITES = 10;
 
     /** Between the writes of a client, so that a node that starts has the processors. */
-    private static final Duration PACE = Duration.ofMillis(15);
+    private static final Duration PACE = Duration.ofMillis(60);
 
     /** So that clients go back to a node as soon as it listens again, ready or not. */
     private static final Duration CONNECTION_LIFE = Duration.ofMillis(100);
@@ -65,7 +70,9 @@ final class RollingRestarts {
     private static final class Paced implements ExecutionInterceptor {
         @Override
         public void beforeExecution(Context.BeforeExecution call, ExecutionAttributes attributes) {
-            LockSupport.parkNanos(PACE.toNanos());
+            if (call.request() instanceof PutItemRequest) {
+                LockSupport.parkNanos(PACE.toNanos());
+            }
         }
     }
 
@@ -78,6 +85,23 @@ final class RollingRestarts {
     }
 
     DynamoDbClient clientOfAll(String first) {
+        return cluster.clientBuilder(first)
+                .overrideConfiguration(options -> options.addExecutionInterceptor(new Paced()))
+                .httpClientBuilder(connectionsToAll(first))
+                .build();
+    }
+
+    DynamoDbStreamsClient streamsOfAll(String first) {
+        return DynamoDbStreamsClient.builder()
+                .endpointOverride(cluster.endpoint(first))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
+                .httpClientBuilder(connectionsToAll(first))
+                .build();
+    }
+
+    private Apache5HttpClient.Builder connectionsToAll(String first) {
         List<String> names = new ArrayList<>(ThreeProcesses.NAMES);
         Collections.rotate(names, -names.indexOf(first));
         List<InetSocketAddress> addresses =
@@ -85,17 +109,17 @@ final class RollingRestarts {
                         .map(cluster::endpoint)
                         .map(uri -> new InetSocketAddress(uri.getHost(), uri.getPort()))
                         .toList();
-        return cluster.clientBuilder(first)
-                .overrideConfiguration(options -> options.addExecutionInterceptor(new Paced()))
-                .httpClientBuilder(
-                        Apache5HttpClient.builder()
-                                .dnsResolver(new AllNodes(addresses))
-                                .connectionTimeToLive(CONNECTION_LIFE))
-                .build();
+        return Apache5HttpClient.builder()
+                .dnsResolver(new AllNodes(addresses))
+                .connectionTimeToLive(CONNECTION_LIFE);
     }
 
     private void awaitReady(String name) {
-        await(name).atMost(PATIENCE).until(() -> cluster.status(name, "/ready") == 200);
+        await(name)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> cluster.status(name, "/ready") == 200);
     }
 
     /**

@@ -4,64 +4,153 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.conformance.clients.MappingCalls;
+import dev.stator.conformance.clients.Receiver;
 import dev.stator.conformance.crash.RollingRestarts.Start;
+import dev.stator.core.wire.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * A cluster of the release 1df0cc7d is upgraded as the manual says, with its feature level held. It
- * goes back, and is upgraded for good. After each step the table, its global index and its stream
- * have every write. The archive holds the classes of that release; its libraries are those of this
- * version.
+ * A cluster of the latest release is upgraded as the manual says, with its feature level held. It
+ * goes back, and is upgraded for good. Meanwhile clients write, one reads the stream, and a trigger
+ * calls a function. Each version restores the backups and moments of the other one. The release's
+ * libraries are those of this version.
  */
 class RollingUpgradeTest {
+    private static final String RELEASE = "1ba1ada7";
+    private static final int RELEASED_LEVEL = 10;
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
     private static final FedTable FED = new FedTable(TABLE);
+    private static final String FUNCTION = "notify";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final Path directory;
     private final ThreeProcesses cluster;
+    private final StagedBackups backups;
+    private final Receiver receiver = new Receiver();
+    private final Start old;
+    private final Start held;
+    private final Start upgraded;
 
-    RollingUpgradeTest(@TempDir Path directory) throws IOException {
+    RollingUpgradeTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         this.directory = directory;
-        cluster = new ThreeProcesses(directory);
+        cluster = new ThreeProcesses(directory, StagedBackups.JAVA_OPTIONS.toArray(String[]::new));
         cluster.allowCanaries();
+        backups = new StagedBackups(cluster);
+        String settings =
+                "archive: %s\nfunctions:\n%s"
+                        .formatted(
+                                directory.resolve("archive"),
+                                receiver.serve(FUNCTION, "", call -> call.answer(200, "")));
+        Path released = ServerProgram.classesOf(RELEASE);
+        old = name -> cluster.startReleased(name, released, settings);
+        held = name -> cluster.startWith(name, settings + "featureLevel: " + RELEASED_LEVEL);
+        upgraded = name -> cluster.startWith(name, settings);
     }
 
     @AfterEach
     void stop() throws InterruptedException {
         cluster.stop();
+        receiver.close();
     }
 
-    private void replace(RollingRestarts restarts, List<String> names, Start start)
-            throws Exception {
-        Set<String> written = restarts.restart(names, start);
-        awaitFeeds(keys -> {
-            assertThat(written.stream().filter(Predicate.not(Set.copyOf(keys)::contains)))
-                    .isEmpty();
-            assertThat(keys).doesNotHaveDuplicates();
-        });
-    }
+    @Test
+    void noRequestFailsAndNothingIsLost() throws Exception {
+        String stream = formOldCluster();
+        RollingRestarts restarts = new RollingRestarts(cluster, TABLE);
+        try (DynamoDbClient client = restarts.clientOfAll("alpha");
+                StreamFollower follower =
+                        new StreamFollower(restarts.streamsOfAll("gamma"), stream)) {
+            backups.createTable(client);
+            backups.backUp(client, "old");
+            backups.deleteATable(client, "deleted-by-old");
 
-    private void awaitFeeds(Consumer<List<String>> check) {
-        try (DynamoDbClient client = cluster.clientBuilder("beta").build()) {
-            await("the index")
-                    .atMost(PATIENCE)
-                    .untilAsserted(() -> check.accept(FED.indexed(client)));
-            await("the stream")
-                    .atMost(PATIENCE)
-                    .untilAsserted(() -> check.accept(FED.streamed(cluster, client)));
+            awaitFeeds(restarts.restart(List.of("alpha", "beta"), held), client, follower);
+            backups.backUp(client, "mixed");
+            awaitFeeds(restarts.restart(List.of("gamma"), held), client, follower);
+            backups.backUp(client, "held");
+            backups.deleteATable(client, "deleted-by-held");
+            assertThat(cluster.recordedLevel("beta")).isEqualTo(RELEASED_LEVEL);
+
+            awaitFeeds(restarts.restart(ThreeProcesses.NAMES, old), client, follower);
+            backups.backUp(client, "back");
+            backups.assertAllRestore(client);
+
+            restarts.restart(List.of("alpha", "beta"), upgraded);
+            assertGo();
+            restarts.restart(List.of("gamma"), upgraded);
+            await().atMost(PATIENCE)
+                    .until(() -> cluster.recordedLevel("alpha") == FeatureLevel.HIGHEST);
+            backups.backUp(client, "new");
+            Set<String> written = restarts.finish();
+            awaitFeeds(written, client, follower);
+            assertThat(TABLE.storedKeys(client)).isEqualTo(written);
+            assertThat(written.stream().sorted().toList())
+                    .isEqualTo(follower.keys())
+                    .isEqualTo(FED.streamed(cluster, client))
+                    .isEqualTo(FED.indexed(client));
+            backups.backUp(client, TABLE, written);
+            backups.assertAllRestore(client);
+        } finally {
+            restarts.stop();
         }
+        assertThereIsNoWayBack();
+    }
+
+    /** Returns the ARN of the table's stream. */
+    private String formOldCluster() throws IOException, InterruptedException {
+        for (String name : ThreeProcesses.NAMES) {
+            old.start(name);
+        }
+        backups.awaitHealth();
+        cluster.onceItServes(FED::create);
+        try (DynamoDbClient client = cluster.clientBuilder("alpha").build()) {
+            String stream =
+                    client.describeTable(it -> it.tableName(TABLE.name()))
+                            .table()
+                            .latestStreamArn();
+            new MappingCalls(cluster.endpoint("alpha")).create(stream, FUNCTION);
+            return stream;
+        }
+    }
+
+    private void awaitFeeds(Set<String> written, DynamoDbClient client, StreamFollower follower) {
+        awaitAll("the index", written, () -> FED.indexed(client));
+        awaitAll("the stream", written, follower::keys);
+        awaitAll("the function", written, this::delivered);
+    }
+
+    private List<String> delivered() {
+        return receiver.recordsOf(FUNCTION).stream()
+                .map(record -> record.at("/dynamodb/Keys/p/S").asString())
+                .toList();
+    }
+
+    private static void awaitAll(
+            String feed, Set<String> written, Callable<Collection<String>> keys) {
+        await(feed)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() ->
+                        assertThat(
+                                        written.stream()
+                                                .filter(
+                                                        Predicate.not(
+                                                                Set.copyOf(keys.call())::contains)))
+                                .isEmpty());
     }
 
     /** The check goes through nodes of both versions, while the clients write. */
@@ -74,40 +163,13 @@ class RollingUpgradeTest {
                                 "--wait=" + PATIENCE.toSeconds(),
                                 "--state=" + directory.resolve("upgrade-check.json"),
                                 "--endpoint=" + cluster.endpoint("gamma")))
-                .startsWith("go: ")
-                .contains("below feature level 9");
+                .startsWith("go: ");
     }
 
-    @Test
-    void noRequestFailsAndNoWriteIsLost() throws Exception {
-        Path released =
-                Path.of(
-                        Objects.requireNonNull(getClass().getResource("/released/1df0cc7d.jar"))
-                                .toURI());
-        Start old = name -> cluster.startReleased(name, released);
-        Start held = name -> cluster.startWith(name, "featureLevel: 8");
-        for (String name : ThreeProcesses.NAMES) {
-            old.start(name);
-        }
-        cluster.onceItServes(FED::create);
-        RollingRestarts restarts = new RollingRestarts(cluster, TABLE);
-        try (DynamoDbClient client = restarts.clientOfAll("alpha")) {
-            replace(restarts, List.of("alpha", "beta"), held);
-            assertGo();
-            replace(restarts, List.of("gamma"), held);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() ->
-                            assertThat(cluster.tool("admin", "health")).startsWith("unknown"));
-
-            replace(restarts, ThreeProcesses.NAMES, old);
-            replace(restarts, ThreeProcesses.NAMES, cluster::start);
-            restarts.awaitLevelNine();
-
-            Set<String> written = restarts.finish();
-            assertThat(TABLE.storedKeys(client)).isEqualTo(written);
-            awaitFeeds(keys -> assertThat(keys).isEqualTo(written.stream().sorted().toList()));
-        } finally {
-            restarts.stop();
-        }
+    private void assertThereIsNoWayBack() throws IOException, InterruptedException {
+        cluster.kill("alpha");
+        old.start("alpha");
+        assertThat(cluster.ends("alpha")).isTrue();
+        assertThat(cluster.output("alpha")).contains("written by a newer version of Stator");
     }
 }

@@ -3,6 +3,7 @@ package dev.stator.conformance.crash;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -70,6 +72,14 @@ public final class ServerProgram {
         return List.of("sh", "-c", script, budget, JAVA.getFirst(), CLASS_PATH, MAIN);
     }
 
+    /** Returns the archive with the classes of a release. */
+    static Path classesOf(String release) throws URISyntaxException {
+        return Path.of(
+                Objects.requireNonNull(
+                                ServerProgram.class.getResource("/released/" + release + ".jar"))
+                        .toURI());
+    }
+
     /** The program of a release, whose classes are in the archive. */
     static List<String> released(Path archive, List<String> javaOptions) {
         return command(javaOptions, archive + File.pathSeparator + CLASS_PATH);
@@ -83,7 +93,7 @@ public final class ServerProgram {
     }
 
     /** The cache of linked classes (JEP 483), made by the first process of tests that asks. */
-    private static synchronized Path cacheOf(Path jar) {
+    public static synchronized Path cacheOf(Path jar) {
         Path cache = Path.of("target", "server.aot").toAbsolutePath();
         try (FileChannel turn =
                 FileChannel.open(

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -271,6 +273,17 @@ final class ThreeProcesses {
                                         Stream.of("--endpoint", endpoint("beta").toString()))
                                 .toArray(String[]::new));
         return out.toString(UTF_8);
+    }
+
+    /** Reads a copy of the node's identity, because the node holds the lock of its directory. */
+    int recordedLevel(String name) throws IOException {
+        Path copy = Files.createTempDirectory(directory, "identity");
+        Files.copy(
+                directory.resolve(name, NodeIdentity.FILE_NAME),
+                copy.resolve(NodeIdentity.FILE_NAME));
+        try (FileDisk disk = FileDisk.open(copy)) {
+            return NodeIdentity.read(disk).orElseThrow().level();
+        }
     }
 
     InetSocketAddress rpc(String name) {

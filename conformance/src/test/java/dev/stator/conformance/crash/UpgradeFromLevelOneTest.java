@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +43,9 @@ import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
  * TLS between each other: first they take it, then they require it. The archive holds the classes
  * of the first release (b09be5c); its libraries are those of this version.
  */
+@Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class UpgradeTest {
+class UpgradeFromLevelOneTest {
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WRITES = 5;
@@ -55,12 +57,9 @@ class UpgradeTest {
     private final ThreeProcesses cluster;
     private final Path released;
 
-    UpgradeTest(@TempDir Path directory) throws IOException, URISyntaxException {
+    UpgradeFromLevelOneTest(@TempDir Path directory) throws IOException, URISyntaxException {
         cluster = new ThreeProcesses(directory);
-        released =
-                Path.of(
-                        Objects.requireNonNull(UpgradeTest.class.getResource("/released/first.jar"))
-                                .toURI());
+        released = ServerProgram.classesOf("first");
     }
 
     @AfterAll
