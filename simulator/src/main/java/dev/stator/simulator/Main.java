@@ -132,7 +132,7 @@ public final class Main implements Callable<Integer> {
             names = "--upgrade-from",
             paramLabel = "LEVEL",
             description =
-                    "Every history is an upgrade from this released feature level, 1, 8 or 9.")
+                    "Every history is an upgrade from this released feature level, 1, 8, 9 or 10.")
     private @Nullable Integer upgradeFrom;
 
     @Option(

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -225,8 +226,13 @@ public final class SimulationRun {
         }
         // The planted mistakes concern what the first two releases lack.
         int releases = options.bug() == PlantedBug.NONE ? Versions.RELEASED.size() : 2;
-        int drawn = Versions.RELEASED.get(simulation.split().nextInt(releases));
-        return options.upgradeFrom().orElse(drawn);
+        SplittableRandom random = simulation.split();
+        int drawn = random.nextInt(Math.min(releases, 3));
+        // A later release takes its share of the seeds, and the others keep their histories.
+        for (int later = 3; later < releases; later++) {
+            drawn = random.nextInt(later + 1) == 0 ? later : drawn;
+        }
+        return options.upgradeFrom().orElse(Versions.RELEASED.get(drawn));
     }
 
     int firstLevel() {

@@ -7,6 +7,7 @@ import dev.stator.core.wire.AdminRequest.ForwardedToWatch;
 import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.CanaryMessage;
+import dev.stator.core.wire.HealingMessage;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
@@ -35,7 +36,7 @@ import dev.stator.replication.NodeMessage;
  */
 final class ReleasedMessages {
     /** Stands for every message that no release before the newest version reads. */
-    static final int UNRELEASED = 10;
+    static final int UNRELEASED = 11;
 
     private ReleasedMessages() {}
 
@@ -82,9 +83,8 @@ final class ReleasedMessages {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     8;
-            case Message.OrderSpool order -> order.orders().detail().isEmpty() ? 9 : UNRELEASED;
-            case Message.SpoolReported told ->
-                    told.report().heldGroups().isEmpty() ? 9 : UNRELEASED;
+            case Message.OrderSpool order -> order.orders().detail().isEmpty() ? 9 : 10;
+            case Message.SpoolReported told -> told.report().heldGroups().isEmpty() ? 9 : 10;
             case Message.Scrub _,
                     Message.DiskFull _,
                     ThrottlingMessage.PushThrottling _,
@@ -97,6 +97,12 @@ final class ReleasedMessages {
                     SnapshotMessage.RowsWanted _,
                     SnapshotMessage.RowsFound _ ->
                     9;
+            case HealingMessage.RecordsWanted _,
+                    HealingMessage.RecordsFound _,
+                    HealingMessage.AskNeed _,
+                    HealingMessage.NeedTold _,
+                    Message.CredentialsDigest _ ->
+                    10;
             default -> UNRELEASED;
         };
     }
@@ -157,10 +163,9 @@ final class ReleasedMessages {
 
     private static int ofRequest(PartitionRequest<?> request) {
         return switch (request) {
-            case PartitionRequest.Write write when write.blind() || write.isOfReplication() ->
-                    UNRELEASED;
-            case PartitionRequest.ReadChanges read when !read.isPlain() -> UNRELEASED;
-            case PartitionRequest.Range range when range.search().isPresent() -> UNRELEASED;
+            case PartitionRequest.Write write when write.blind() || write.isOfReplication() -> 10;
+            case PartitionRequest.ReadChanges read when !read.isPlain() -> 10;
+            case PartitionRequest.Range range when range.search().isPresent() -> 10;
             case PartitionRequest.Get _,
                     PartitionRequest.Write _,
                     PartitionRequest.Range _,
@@ -172,6 +177,7 @@ final class ReleasedMessages {
                     PartitionRequest.Expire _,
                     PartitionRequest.FindKeptChanges _ ->
                     8;
+            case PartitionRequest.WriteBatch _, PartitionRequest.ReadItems _ -> 10;
             default -> UNRELEASED;
         };
     }
@@ -180,7 +186,7 @@ final class ReleasedMessages {
         return switch (request) {
             case AdminRequest.CreateTable create
                     when !create.table().schema().vectorIndexes().isEmpty() ->
-                    UNRELEASED;
+                    10;
             case AdminRequest.CreateTable create ->
                     create.table().settings().stream() == null ? 1 : 8;
             case AdminRequest.UpdateTable update -> ofChange(update.change());
@@ -233,6 +239,18 @@ final class ReleasedMessages {
                     ForwardedToWatch(WatchCall.ListAlarms _),
                     AdminRequest.DescribeScrubs _ ->
                     9;
+            case AdminRequest.ChangeReplicas _,
+                    AdminRequest.ListGlobalTables _,
+                    AdminRequest.DescribeAccess _,
+                    AdminRequest.ListGroupsOf _,
+                    AdminRequest.ListPartitionsOf _,
+                    ForwardedRead(ControlCall.ListLosses _),
+                    ForwardedRead(ControlCall.ListRemarks _),
+                    ForwardedWrite(ControlCall.AcceptLoss _),
+                    ForwardedToWatch(WatchCall.DescribeDiagnostics _),
+                    ForwardedToWatch(WatchCall.DescribeNodeMetrics _),
+                    ForwardedToWatch(WatchCall.DescribeTableMetrics _) ->
+                    10;
             default -> UNRELEASED;
         };
     }
@@ -252,14 +270,18 @@ final class ReleasedMessages {
                     1;
             case TableChange.StreamSetting _, TableChange.ExpirySetting _ -> 8;
             case TableChange.InsightsSetting _ -> 9;
+            case TableChange.DisassociationProtection _,
+                    TableChange.AddVectorIndex _,
+                    TableChange.DropVectorIndex _ ->
+                    10;
             default -> UNRELEASED;
         };
     }
 
     private static int ofResponse(PartitionResponse response) {
         return switch (response) {
-            case PartitionResponse.Page page when page.ranking().isPresent() -> UNRELEASED;
-            case PartitionResponse.Written written when written.changesVectors() -> UNRELEASED;
+            case PartitionResponse.Page page when page.ranking().isPresent() -> 10;
+            case PartitionResponse.Written written when written.changesVectors() -> 10;
             case PartitionResponse.Written written -> written.indexUnits().isEmpty() ? 1 : 9;
             case PartitionResponse.Got _,
                     PartitionResponse.ConditionFailed _,
@@ -276,13 +298,14 @@ final class ReleasedMessages {
                     1;
             case PartitionResponse.ChangesRead page
                     when page.withheldBytes() > 0 || page.hasWrites() ->
-                    UNRELEASED;
+                    10;
             case PartitionResponse.ChangesRead _,
                     PartitionResponse.StreamShardEnded _,
                     PartitionResponse.KeptChanges _,
                     PartitionResponse.Moved _ ->
                     8;
             case PartitionResponse.Overloaded _, PartitionResponse.OverCap _ -> 9;
+            case PartitionResponse.ItemsRead _, PartitionResponse.BatchAnswered _ -> 10;
             default -> UNRELEASED;
         };
     }
@@ -293,7 +316,7 @@ final class ReleasedMessages {
                     when reports.stream()
                             .anyMatch(report ->
                                     report.content() == ReplicaReport.Content.LACKS_RECORDS) ->
-                    UNRELEASED;
+                    10;
             case AdminResponse.Table _,
                     AdminResponse.TableNames _,
                     AdminResponse.Policy _,
@@ -326,6 +349,15 @@ final class ReleasedMessages {
                     AdminResponse.Alarms _,
                     AdminResponse.Scrubs _ ->
                     9;
+            case AdminResponse.NodeMetrics _,
+                    AdminResponse.TableMetrics _,
+                    AdminResponse.Diagnostics _,
+                    AdminResponse.Access _,
+                    AdminResponse.IsGlobal _,
+                    AdminResponse.GlobalTables _,
+                    AdminResponse.Answered(ControlCall.LossListing _),
+                    AdminResponse.Answered(ControlCall.Remarks _) ->
+                    10;
             default -> UNRELEASED;
         };
     }

@@ -20,7 +20,7 @@ import java.util.Map;
  */
 public final class Versions {
     /** The levels of the releases from which a cluster can be upgraded. */
-    public static final List<Integer> RELEASED = List.of(1, 8, 9);
+    public static final List<Integer> RELEASED = List.of(1, 8, 9, 10);
 
     private final SimulatedCluster cluster;
 
