@@ -78,20 +78,25 @@ class MainTest {
         assertThat(err.toString()).contains(reason).hasLineCount(1);
     }
 
+    /**
+     * The clients overflow the heap at once. A heap that is nearly enough is collected for long.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"--seed", "--seeds"})
     void aHeapThatIsTooSmallIsNoViolation(String flag) throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx6m",
+                                "-Xmx16m",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 Main.class.getName(),
                                 flag,
-                                "1")
+                                "1",
+                                "--clients",
+                                "1000000")
                         .redirectErrorStream(true)
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -6,7 +6,6 @@ import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -34,11 +33,18 @@ final class LoadModel {
 
     record Result(End end, double sent, double ended) {}
 
-    private record Event(double at, long order, Runnable task) {}
+    private record Event(double at, long order, Runnable task) implements Comparable<Event> {
+        /** With a chain of comparators, the tests would take twice the time. */
+        @Override
+        public int compareTo(Event other) {
+            if (at == other.at) {
+                return Long.compare(order, other.order);
+            }
+            return at < other.at ? -1 : 1;
+        }
+    }
 
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(
-                    Comparator.comparingDouble(Event::at).thenComparingLong(Event::order));
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final List<WaitingRequests<Request>> routers = new ArrayList<>();
     private final SplittableRandom random;
     private final boolean seesProcessor;
