@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.conformance.crash.ServerProgram;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.tools.cli.ToolsCommand;
@@ -128,14 +129,7 @@ class DisasterTest {
 
     /** Runs a command of the server's program in a process of its own. */
     static String run(int exitCode, List<String> words) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(
-                List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp"));
-        command.add(
-                System.getProperty(
-                        "surefire.test.class.path", System.getProperty("java.class.path")));
-        command.add("dev.stator.server.cli.Main");
+        List<String> command = new ArrayList<>(ServerProgram.current(List.of()));
         command.addAll(words);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);

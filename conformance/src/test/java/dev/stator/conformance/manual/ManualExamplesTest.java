@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.conformance.clients.Installed;
 import dev.stator.conformance.crash.Minio;
+import dev.stator.conformance.crash.ServerProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -148,6 +149,11 @@ class ManualExamplesTest {
             String jar = "stator-" + module + ".jar";
             Files.createSymbolicLink(home.resolve(jar), ROOT.resolve(module + "/target/" + jar));
         }
+        // As in the Linux archive, a start-up cache halves the work of each start of a server.
+        Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
+        Files.createSymbolicLink(
+                lib.resolve("server.aot"),
+                ServerProgram.cacheOf(ROOT.resolve("server/target/stator-server.jar")));
         shell.run("cd ~/program/bin; chmod +x stator");
     }
 
