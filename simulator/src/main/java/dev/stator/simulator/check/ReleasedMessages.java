@@ -239,6 +239,12 @@ final class ReleasedMessages {
                     ForwardedToWatch(WatchCall.ListAlarms _),
                     AdminRequest.DescribeScrubs _ ->
                     9;
+            default -> ofRequestAfterNine(request);
+        };
+    }
+
+    private static int ofRequestAfterNine(AdminRequest request) {
+        return switch (request) {
             case AdminRequest.ChangeReplicas _,
                     AdminRequest.ListGlobalTables _,
                     AdminRequest.DescribeAccess _,
