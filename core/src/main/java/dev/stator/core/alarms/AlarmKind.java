@@ -208,7 +208,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "An event source mapping without a failure destination has given up records, for their age or after their last retry. The alarm ends an hour after the last one.",
                     "The function will not get them again. The log names their sequence numbers, so read them from the stream within its 24 hours. Repair the function, and give the mapping a failure destination.",
-                    List.of("gave up … records of"))),
+                    List.of("gave up"))),
     TRIGGER_RECORDS_TRIMMED(
             "TriggerRecordsTrimmed",
             Severity.CRITICAL,
