@@ -3,23 +3,27 @@
 (* its items again at once, and searches: it asks each other member for all that it lacks, and    *)
 (* asks them once more after a round in which it has found something. An operator replaces a disk *)
 (* only while the group is healthy; a disk may also fail at any time.                             *)
+(* A change log may also lose its end. The replica's own log gives back what lies above its cut,  *)
+(* and its checkpoint says how far the change log reached below.                                  *)
 EXTENDS Naturals
 
 CONSTANTS Node, MaxLsn, MaxLosses
 
 VARIABLES
     written,    \* the last record
+    cut,        \* the replicas' own logs have no record up to this one
     has,        \* for each member, the records in its change log
     searching,  \* the members that say that they lack records
     finished,   \* for each member, those that have given it all they had
     again,      \* the members that are to ask the others once more
-    losses,     \* how many disks were lost
+    losses,     \* how many disks and ends of change logs were lost
     inTurn      \* whether each was lost while the group was healthy
 
-vars == <<written, has, searching, finished, again, losses, inTurn>>
+vars == <<written, cut, has, searching, finished, again, losses, inTurn>>
 
 Init ==
     /\ written = 0
+    /\ cut = 0
     /\ has = [n \in Node |-> {}]
     /\ searching = {}
     /\ finished = [n \in Node |-> {}]
@@ -33,7 +37,7 @@ Write ==
     /\ written < MaxLsn
     /\ written' = written + 1
     /\ has' = [n \in Node |-> has[n] \cup {written + 1}]
-    /\ UNCHANGED <<searching, finished, again, losses, inTurn>>
+    /\ UNCHANGED <<cut, searching, finished, again, losses, inTurn>>
 
 LoseDisk(n) ==
     /\ losses < MaxLosses
@@ -43,7 +47,25 @@ LoseDisk(n) ==
     /\ searching' = searching \cup {n}
     /\ finished' = [finished EXCEPT ![n] = {}]
     /\ again' = again \cup {n}
-    /\ UNCHANGED written
+    /\ UNCHANGED <<cut, written>>
+
+Checkpoint ==
+    /\ cut' = written
+    /\ UNCHANGED <<written, has, searching, finished, again, losses, inTurn>>
+
+EndsEarly(lsn) == lsn < cut
+
+LoseEnd(n, lsn) ==
+    /\ losses < MaxLosses
+    /\ losses' = losses + 1
+    /\ inTurn' = (inTurn /\ IsHealthy)
+    /\ has' = [has EXCEPT ![n] = {kept \in @ : kept <= lsn \/ kept > cut}]
+    /\ IF EndsEarly(lsn) \/ n \in searching
+        THEN /\ searching' = searching \cup {n}
+             /\ finished' = [finished EXCEPT ![n] = {}]
+             /\ again' = again \cup {n}
+        ELSE UNCHANGED <<searching, finished, again>>
+    /\ UNCHANGED <<cut, written>>
 
 Left(n) == Node \ (finished[n] \cup {n})
 
@@ -51,19 +73,19 @@ Fetch(n) ==
     /\ \E source \in Left(n) : \E lsn \in has[source] \ has[n] :
         has' = [has EXCEPT ![n] = @ \cup {lsn}]
     /\ again' = again \cup {n}
-    /\ UNCHANGED <<written, searching, finished, losses, inTurn>>
+    /\ UNCHANGED <<cut, written, searching, finished, losses, inTurn>>
 
 Finish(n) ==
     /\ \E source \in Left(n) :
         /\ has[source] \subseteq has[n]
         /\ finished' = [finished EXCEPT ![n] = @ \cup {source}]
-    /\ UNCHANGED <<written, has, searching, again, losses, inTurn>>
+    /\ UNCHANGED <<cut, written, has, searching, again, losses, inTurn>>
 
 BeginLastRound(n) ==
     /\ Left(n) = {} /\ n \in again
     /\ again' = again \ {n}
     /\ finished' = [finished EXCEPT ![n] = {}]
-    /\ UNCHANGED <<written, has, searching, losses, inTurn>>
+    /\ UNCHANGED <<cut, written, has, searching, losses, inTurn>>
 
 MayEnd(n) == has[n] = 1..written \/ (Left(n) = {} /\ n \notin again)
 
@@ -72,11 +94,12 @@ End(n) ==
     /\ searching' = searching \ {n}
     /\ finished' = [finished EXCEPT ![n] = {}]
     /\ again' = again \ {n}
-    /\ UNCHANGED <<written, has, losses, inTurn>>
+    /\ UNCHANGED <<cut, written, has, losses, inTurn>>
 
 Next ==
     \/ Write
-    \/ \E n \in Node : LoseDisk(n)
+    \/ Checkpoint
+    \/ \E n \in Node : LoseDisk(n) \/ \E lsn \in 0..written : LoseEnd(n, lsn)
     \/ \E n \in searching : Fetch(n) \/ Finish(n) \/ BeginLastRound(n) \/ End(n)
 
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
@@ -100,4 +123,7 @@ IsHealthyWithItemsAlone == TRUE
 
 (* MayEnd: one round is enough.                                                                   *)
 AsksMembersOnce(n) == Left(n) = {}
+
+(* EndsEarly: a change log is whole wherever it ends.                                             *)
+TrustsItsEnd(lsn) == FALSE
 =============================================================================

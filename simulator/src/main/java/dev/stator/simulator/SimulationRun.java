@@ -56,6 +56,7 @@ import java.util.function.BooleanSupplier;
  * QUIET   clients stop; every replica catches up
  * CHECK   everything is read once more, and all checkers have their say
  * DISKS   in some histories with streams, all disks are replaced in turn, and a reader comes late
+ * LOSSES  in histories with triggers, records are lost on purpose, and must be counted
  * </pre>
  */
 public final class SimulationRun {
@@ -78,6 +79,7 @@ public final class SimulationRun {
 
     private static final int WAITS_BESIDE_MOVES_MAX = 10;
     private static final int DISKS_REPLACED_ONE_IN = 2;
+    private static final int CHANGE_LOGS_SPARED_ONE_IN = 3;
 
     /** Of a table that is split; one with indexes begins with more. */
     private static final int PARTITIONS_MAX = 10;
@@ -333,6 +335,9 @@ public final class SimulationRun {
             large.ifPresent(LargeCluster::loseNode);
         }
         nemesis.start(bulkGroups());
+        if (damagesChangeLogs()) {
+            nemesis.damageChangeLogs();
+        }
         archive.ifPresent(archived -> archived.start(vectors));
         upgrade.ifPresent(RollingUpgrade::start);
         throttling.ifPresent(ThrottledHistory::start);
@@ -362,12 +367,33 @@ public final class SimulationRun {
         large.ifPresent(LargeCluster::awaitHealing);
         settle(reader);
         checkHealedRecords();
+        loseRecords();
         large.ifPresent(LargeCluster::measureRest);
         checkers.checkLinearizability();
         if (swarm.transacted() && !simulation.stopped()) {
             workload.checkTransactions();
         }
         return verdict();
+    }
+
+    private boolean damagesChangeLogs() {
+        return options.bug() == PlantedBug.NONE
+                ? (streamed || swarm.backlogs())
+                        && large.isEmpty()
+                        && options.faults().contains(Fault.DAMAGE)
+                        && seed % CHANGE_LOGS_SPARED_ONE_IN != 0
+                : options.bug() == PlantedBug.TRUST_SHORT_CHANGE_LOG;
+    }
+
+    private void loseRecords() {
+        if (!simulation.stopped()
+                && (options.bug() == PlantedBug.NONE
+                        || options.bug() == PlantedBug.END_UNKNOWN_SHARD)
+                && cluster.versions().hasRisenTo(FeatureLevel.STREAM_ENDS)
+                && cluster.setup().usual().snapshotLevel() >= FeatureLevel.STREAM_ENDS
+                && cluster.nodes().stream().allMatch(node -> node.isRunning() && !node.damaged())) {
+            triggers.ifPresent(client -> client.loseRecords(this::isHealthy));
+        }
     }
 
     private void stopFaults() {
@@ -499,6 +525,7 @@ public final class SimulationRun {
                 || cluster.setup().usual().snapshotLevel() < FeatureLevel.HEALED_STREAMS) {
             return;
         }
+        cluster.nodes().forEach(node -> node.changeFiles().reveal());
         awaitBesideMoves(() -> HealedRecordsChecker.isHealed(cluster), QUIET_NANOS_MAX);
         HealedRecordsChecker.check(cluster, checkers.violations());
         boolean replacesDisks =

@@ -73,6 +73,8 @@ class PlantedBugTest {
             searches.put(bug, Search.anyFaults(2, 60));
         }
         searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(10, 60));
+        searches.put(PlantedBug.TRUST_SHORT_CHANGE_LOG, Search.anyFaults(6, 60));
+        searches.put(PlantedBug.END_UNKNOWN_SHARD, Search.anyFaults(8, 60));
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(11, 60));

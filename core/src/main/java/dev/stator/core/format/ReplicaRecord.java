@@ -18,9 +18,19 @@ public sealed interface ReplicaRecord {
         };
     }
 
-    /** The replica exists, and this is all that is known of it; earlier records are void. */
-    record Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state)
-            implements ReplicaRecord {}
+    /**
+     * The replica exists, and this is all that is known of it; earlier records are void.
+     *
+     * @param keptLsn the node's change log durably reaches this LSN, and the replica's log begins
+     *     above it. A change log that ends earlier has lost entries. Zero if it has none of the
+     *     group, and below feature level 11
+     */
+    record Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state, long keptLsn)
+            implements ReplicaRecord {
+        public Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state) {
+            this(descriptor, state, 0);
+        }
+    }
 
     /** The replica has promised or accepted. */
     record Progress(GroupRecord record) implements ReplicaRecord {}

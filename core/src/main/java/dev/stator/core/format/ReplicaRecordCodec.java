@@ -34,6 +34,7 @@ public final class ReplicaRecordCodec {
     private static final int LEFT = 5;
     private static final int ENDED = 6;
     private static final int FORGOTTEN = 7;
+    private static final int HOSTED_WITH_CHANGES = 8;
     private static final int ENTRY_BYTES_MIN = 2;
 
     /** Flags of an entry: its kind, a command where there is none, and whether a ballot follows. */
@@ -69,10 +70,14 @@ public final class ReplicaRecordCodec {
         switch (record) {
             case ReplicaRecord.Hosted(
                             ReplicaDescriptor descriptor,
-                            GroupRecord.Checkpoint state) -> {
-                out.writeByte(HOSTED);
+                            GroupRecord.Checkpoint state,
+                            long keptLsn) -> {
+                out.writeByte(keptLsn == 0 ? HOSTED : HOSTED_WITH_CHANGES);
                 writeDescriptor(out, descriptor);
                 writeCheckpoint(out, state);
+                if (keptLsn != 0) {
+                    out.writeVarint(keptLsn);
+                }
             }
             case ReplicaRecord.Dropped(
                             ReplicaDescriptor descriptor,
@@ -96,8 +101,7 @@ public final class ReplicaRecordCodec {
     private static int expectedBytes(ReplicaRecord record) {
         List<LogEntry> entries =
                 switch (record) {
-                    case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint state) ->
-                            state.entries();
+                    case ReplicaRecord.Hosted hosted -> hosted.state().entries();
                     case ReplicaRecord.Progress(GroupRecord.Appended(List<LogEntry> appended)) ->
                             appended;
                     case ReplicaRecord.Progress _,
@@ -145,6 +149,9 @@ public final class ReplicaRecordCodec {
         ReplicaRecord record =
                 switch (kind) {
                     case HOSTED -> new ReplicaRecord.Hosted(readDescriptor(in), readCheckpoint(in));
+                    case HOSTED_WITH_CHANGES ->
+                            new ReplicaRecord.Hosted(
+                                    readDescriptor(in), readCheckpoint(in), in.readVarint());
                     case DROPPED -> new ReplicaRecord.Dropped(readDescriptor(in), Optional.empty());
                     case LEFT ->
                             new ReplicaRecord.Dropped(

@@ -8,6 +8,7 @@ import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.operations.context.Peers;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.transactions.Client;
 import dev.stator.core.transactions.ReadOutcome;
@@ -285,11 +286,11 @@ final class RequestRun extends GatedContext {
     public void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
-            boolean exact,
+            ShardReadRules rules,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
         checkStreamCall();
         if (isHeld()) {
-            hold(() -> readStreamShard(partition, request, exact, then));
+            hold(() -> readStreamShard(partition, request, rules, then));
             return;
         }
         Answer<Outcome<PartitionResponse.ToReadChanges>> answer = new Answer<>(then);
@@ -310,12 +311,11 @@ final class RequestRun extends GatedContext {
 
                     @Override
                     public void failed(ApiError error) {
-
                         answer.accept(new Outcome.Failed<>(error, true));
                     }
                 };
         StreamShardRead read =
-                new StreamShardRead(core, arrival.client(), partition, request, exact, receiver);
+                new StreamShardRead(core, arrival.client(), partition, request, rules, receiver);
         if (ask(read, answer)) {
             read.start();
         }

@@ -1,6 +1,8 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.metadata.Members;
+import dev.stator.core.operations.context.ShardReadRules;
+import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -15,6 +17,7 @@ import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -44,7 +47,10 @@ import org.jspecify.annotations.Nullable;
  *            back-off
  * </pre>
  *
- * An answer that comes after its call has timed out serves the next round. Without this, a node
+ * A page vouches only for the entries up to its {@code readToLsn}. If no node vouches for the rest
+ * of a closed shard, {@link UnknownRest} says what that means.
+ *
+ * <p>An answer that comes after its call has timed out serves the next round. Without this, a node
  * whose reads all take too long would serve them for nobody.
  */
 final class StreamShardRead implements Question, ReplicaCaller {
@@ -78,7 +84,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
 
     private final ReadChanges request;
     private final int waitMillis;
-    private final boolean exact;
+    private final ShardReadRules rules;
     private final Receiver receiver;
 
     /** The request that every node gets while pages are gathered. */
@@ -105,7 +111,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
             WaitingClient client,
             PartitionDescriptor partition,
             ReadChanges request,
-            boolean exact,
+            ShardReadRules rules,
             Receiver receiver) {
         this.core = core;
         this.client = client;
@@ -115,7 +121,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         this.request = allowed.from(request.afterLsn(), 0);
         this.waitMillis = allowed.waitMillis();
         this.gathered = this.request;
-        this.exact = exact;
+        this.rules = rules;
         this.receiver = receiver;
         for (Member member : Members.of(partition)) {
             if (member.role() == Member.Role.STORAGE) {
@@ -142,11 +148,11 @@ final class StreamShardRead implements Question, ReplicaCaller {
         NodeId next = next();
         if (next != null) {
             call(next);
-        } else if (!gathering && strangers > 0 && !isOpen()) {
+        } else if (!gathering && !isOpen() && (strangers > 0 || areMembersGone())) {
             gather(request.untilLsn());
         } else if (best != null && !isAwaited(best)) {
             ended = true;
-            receiver.answered(isAtEnd(best) ? endOf(best) : best, 0);
+            receiver.answered(isRestUnknown(best) ? restOf(best) : best, 0);
         } else {
             core.backOff(waits++, this::retry);
         }
@@ -177,7 +183,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
         boolean asksOthers =
                 gathering
-                        ? best != null && (lacks(best) || isAtEnd(best))
+                        ? best == null ? areMembersGone() : lacks(best) || isRestUnknown(best)
                         : strangers > 0 && isOpen();
         if (asksOthers) {
             for (NodeId other : others) {
@@ -200,10 +206,23 @@ final class StreamShardRead implements Question, ReplicaCaller {
 
     /** Returns whether a node that currently does not answer may have what the page lacks. */
     private boolean isAwaited(ChangesRead page) {
-        return exact
-                && lacks(page)
-                && (members.stream().anyMatch(this::isSilent)
-                        || others.stream().anyMatch(this::isSilent));
+        boolean waits =
+                lacks(page)
+                        ? rules.isPatient()
+                        : isRestUnknown(page) && rules.unknownRest() == UnknownRest.LOST;
+        return waits && isAnySilent();
+    }
+
+    /** A deleted table keeps its list of members, also when their nodes have left the cluster. */
+    private boolean areMembersGone() {
+        return rules.unknownRest() == UnknownRest.LOST
+                && members.stream()
+                        .allMatch(member -> !heard.contains(member) && !isSilent(member));
+    }
+
+    private boolean isAnySilent() {
+        return members.stream().anyMatch(this::isSilent)
+                || others.stream().anyMatch(this::isSilent);
     }
 
     private boolean isSilent(NodeId node) {
@@ -211,19 +230,27 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 && core.storageHealth().silentNanos(node, core.nowNanos()) < GONE_NANOS;
     }
 
-    /**
-     * Returns whether the shard is closed and no node has more of it, so that the entries up to its
-     * end have no stream records.
-     */
-    private boolean isAtEnd(ChangesRead page) {
-        return heard.containsAll(members)
-                && page.isEmpty()
-                && page.readToLsn() <= request.afterLsn()
-                && !isOpen();
+    /** Returns whether the shard is closed, and the page says nothing about what is left of it. */
+    private boolean isRestUnknown(ChangesRead page) {
+        return !isOpen() && !tells(page) && !lacks(page);
     }
 
-    private ChangesRead endOf(ChangesRead page) {
-        return new ChangesRead(page.changes(), request.untilLsn(), page.missingToLsn());
+    private ChangesRead restOf(ChangesRead page) {
+        return switch (rules.unknownRest()) {
+            case PENDING -> page;
+            case LOST -> {
+                Invariants.check(
+                        !isAnySilent(),
+                        "records count as lost only if no node is left to ask",
+                        group,
+                        heard);
+                yield new ChangesRead(List.of(), page.readToLsn(), request.untilLsn());
+            }
+            case EMPTY ->
+                    heard.containsAll(members)
+                            ? new ChangesRead(List.of(), request.untilLsn(), 0)
+                            : page;
+        };
     }
 
     /** Asks the nodes for their changes, up to an LSN that is known to belong to the shard. */
@@ -365,8 +392,9 @@ final class StreamShardRead implements Question, ReplicaCaller {
     /**
      * Compares two pages. The best continues at the reader's position. Next comes a page that ends
      * before the other begins. Next comes a page with changes, since a node without any then lacks
-     * them, even unknowingly. Next comes the page that lacks less at its beginning, and then the
-     * one that reaches further.
+     * them, even unknowingly. Next, in a deleted table, comes a page that knows of a gap; elsewhere
+     * a replica that lags may yet fill it. Next comes the page that lacks less at its beginning,
+     * and then the one that reaches further.
      */
     private boolean isBetter(ChangesRead page, ChangesRead than) {
         boolean goesOn = tells(page) && !lacks(page);
@@ -378,6 +406,9 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
         if (page.isEmpty() != than.isEmpty()) {
             return than.isEmpty();
+        }
+        if (lacks(page) != lacks(than) && rules.unknownRest() != UnknownRest.PENDING) {
+            return lacks(page);
         }
         return page.missingToLsn() != than.missingToLsn()
                 ? page.missingToLsn() < than.missingToLsn()

@@ -196,8 +196,13 @@ final class MappingRun {
     private void apply() {
         Mapping mapping = mapping();
         if (delivery == null && mapping.revision() >= revisionMin) {
-            // The starting position is taken when the mapping is first enabled.
-            if (stopReason.isPresent() || (cursors.isEmpty() && !mapping.settings().isEnabled())) {
+            // LATEST is taken when the mapping is first enabled. TRIM_HORIZON is taken at once, so
+            // that records which are lost before that are counted.
+            boolean awaitsStart =
+                    cursors.isEmpty()
+                            && !mapping.settings().isEnabled()
+                            && mapping.startingPosition() == Mapping.StartingPosition.LATEST;
+            if (stopReason.isPresent() || awaitsStart) {
                 appliedRevision = mapping.revision();
                 return;
             }

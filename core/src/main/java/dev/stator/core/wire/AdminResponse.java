@@ -106,6 +106,10 @@ public sealed interface AdminResponse {
     @Tag(value = 16, since = FeatureLevel.NAMED_NUMBERS)
     record NamedStream(StreamDescriptor stream, long sinceMillis) implements AdminResponse {}
 
+    /** A {@link NamedStream} of a deleted table whose replicas log where they end. */
+    @Tag(value = 21, since = FeatureLevel.STREAM_ENDS)
+    record StreamWithEnds(StreamDescriptor stream, long sinceMillis) implements AdminResponse {}
+
     /**
      * The point-in-time recovery of a table.
      *

@@ -32,7 +32,8 @@ import java.util.Optional;
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
- * 11  queues as failure destinations, retries of triggers that move between routers
+ * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
+ *     change logs and of deleted tables' streams
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -211,6 +212,12 @@ public final class FeatureLevel {
      * functions to each other.
      */
     public static final int TRIGGER_HANDOVERS = 11;
+
+    /** The checkpoint of a replica in the WAL says how far its change log reaches. */
+    public static final int CHANGE_LOG_ENDS = 11;
+
+    /** The streams of a deleted table say that its replicas have logged where they end. */
+    public static final int STREAM_ENDS = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

@@ -14,9 +14,12 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableSchema;
+import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupRecord;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +65,21 @@ class ReplicaRecordCodecTest {
             assertThat(ReplicaRecordCodec.decode(ReplicaRecordCodec.encode(record)))
                     .isEqualTo(record);
         }
+    }
+
+    /** The bytes are a stored format. */
+    @Test
+    void aCheckpointNamesTheEndOfTheChangeLogInAKindOfItsOwn() {
+        var state = new GroupRecord.Checkpoint(Ballot.NONE, 12, Ballot.NONE, List.of());
+        var record = new ReplicaRecord.Hosted(replica(Optional.empty()), state, 9);
+        byte[] earlier =
+                ReplicaRecordCodec.encode(new ReplicaRecord.Hosted(record.descriptor(), state));
+        byte[] expected = Arrays.copyOf(earlier, earlier.length + 1);
+        expected[1] = 8;
+        expected[earlier.length] = 9;
+
+        assertThat(ReplicaRecordCodec.encode(record)).isEqualTo(expected);
+        assertThat(ReplicaRecordCodec.decode(expected)).isEqualTo(record);
     }
 
     @Test

@@ -13,6 +13,14 @@ public enum PlainHealingPort implements HealingPort {
     public void enable() {}
 
     @Override
+    public long durableLsn(GroupId group) {
+        return 0;
+    }
+
+    @Override
+    public void reportLostEnds(int groups) {}
+
+    @Override
     public List<Gap> gaps(GroupId group, long nowMillis) {
         return List.of();
     }

@@ -14,6 +14,7 @@ import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.operations.context.Peers;
 import dev.stator.core.operations.context.RequestKeys;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.operations.context.TriggerRules;
 import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.transactions.ReadOutcome;
@@ -417,11 +418,13 @@ final class FakeCluster {
         public void readStreamShard(
                 PartitionDescriptor partition,
                 PartitionRequest.ReadChanges request,
-                boolean exact,
+                ShardReadRules rules,
                 Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
             checkStreamCall();
             questions.add(() ->
-                    then.accept(new Outcome.Served<>(streams.read(partition, request, exact))));
+                    then.accept(
+                            new Outcome.Served<>(
+                                    streams.read(partition, request, rules.isPatient()))));
         }
 
         private void begin() {

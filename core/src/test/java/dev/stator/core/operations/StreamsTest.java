@@ -396,6 +396,20 @@ class StreamsTest {
     }
 
     @Test
+    void whoHasCaughtUpWithoutARecordIsToldOfRecordsThatWereLostSince() {
+        String arn = create(StreamViewType.KEYS_ONLY);
+        String iterator = iterator(arn, ShardIteratorType.TRIM_HORIZON);
+        for (int polls = 0; polls < 2; polls++) {
+            iterator = read(iterator, 1).nextShardIterator().orElseThrow();
+        }
+        put("a", "1");
+        cluster.streams.trim();
+
+        assertThat(cluster.refuse(new GetRecordsRequest(iterator, 1)))
+                .isInstanceOf(ApiError.TrimmedDataAccess.class);
+    }
+
+    @Test
     void aTimeHoldsUntilTheFirstRecordAndNoLonger() {
         String arn = create(StreamViewType.KEYS_ONLY);
         GetShardIteratorRequest request =

@@ -16,6 +16,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
@@ -135,7 +136,7 @@ class GateTest {
                         context.readStreamShard(
                                 table.partitions().getFirst(),
                                 PartitionRequest.ReadChanges.OF_END,
-                                true,
+                                ShardReadRules.EXACT,
                                 never::accept),
                 context ->
                         context.write(

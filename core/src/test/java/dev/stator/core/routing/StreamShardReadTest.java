@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
+import dev.stator.core.operations.context.ShardReadRules;
+import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -54,6 +56,7 @@ class StreamShardReadTest {
     private final List<ChangesRead> pages = new ArrayList<>();
     private boolean hasEnded;
     private int waitMillis;
+    private UnknownRest unknownRest = UnknownRest.PENDING;
     private PartitionDescriptor partition = active("orders", 7, 1).partitions().getFirst();
 
     private static ChangesRead page(long missingToLsn, long... lsns) {
@@ -79,6 +82,7 @@ class StreamShardReadTest {
 
     /** The table is deleted: no node has a replica. */
     private void dropped() {
+        unknownRest = UnknownRest.LOST;
         cluster.replica =
                 (node, call) ->
                         ((ReadChanges) call.request()).ofAnyNode() ? logs.get(node) : new NotHere();
@@ -106,7 +110,7 @@ class StreamShardReadTest {
                         context.readStreamShard(
                                 partition,
                                 request,
-                                exact,
+                                new ShardReadRules(exact, unknownRest),
                                 outcome -> {
                                     switch (outcome) {
                                         case Outcome.Served(ChangesRead page) -> {
@@ -429,8 +433,59 @@ class StreamShardReadTest {
     }
 
     @Test
-    void aClosedShardEndsWhereNobodyHasMore() {
+    void whatNobodyKnowsOfADeletedTableIsMissing() {
         dropped();
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
+        read(END, true);
+        assertThat(pages).containsExactly(new ChangesRead(List.of(), SEEN, END));
+    }
+
+    @Test
+    void aKnownGapBeatsANodeThatKnowsNothingOfADeletedTable() {
+        dropped();
+        ChangesRead lacking = new ChangesRead(List.of(), 16, 15);
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, lacking, NODE_C, NOTHING));
+        read(END, true);
+        assertThat(pages).containsExactly(lacking);
+    }
+
+    @Test
+    void aNewReaderOfADeletedTableWaitsForASilentMember() {
+        dropped();
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
+        cluster.silent.add(NODE_C);
+        Client client = read(END, false);
+        cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 100);
+        assertThat(client.error()).isInstanceOf(ApiError.ServiceUnavailable.class);
+    }
+
+    @Test
+    void otherNodesAreAskedOnceAllMembersOfADeletedTableAreGone() {
+        ledByBWithoutC();
+        dropped();
+        logs.put(NODE_C, WHOLE);
+        cluster.silent.addAll(List.of(NODE_A, NODE_B));
+        read(END, true);
+        cluster.advance(16 * 60_000);
+        assertThat(pages).isEmpty();
+        read(END, true);
+        cluster.advance(RouterLimits.DEFAULT.deadlineMillis());
+        assertThat(pages).containsExactly(WHOLE);
+    }
+
+    @Test
+    void aClosedShardOfATableThatExistsDoesNotEndBeforeAReplicaHasAppliedIt() {
+        dropped();
+        unknownRest = UnknownRest.PENDING;
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
+        read(END, true);
+        assertThat(pages).containsExactly(NOTHING);
+    }
+
+    @Test
+    void aShardOfATableDeletedBelowLevel11EndsWhereNobodyHasMore() {
+        dropped();
+        unknownRest = UnknownRest.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(new ChangesRead(List.of(), END, 0));
@@ -439,6 +494,7 @@ class StreamShardReadTest {
     @Test
     void aClosedShardDoesNotEndWhileAMemberIsSilent() {
         dropped();
+        unknownRest = UnknownRest.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
         cluster.silent.add(NODE_C);
         read(END, true);

@@ -10,6 +10,7 @@ import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteTransaction;
@@ -107,7 +108,7 @@ class UnboundCallsTest extends RouterFixture {
                         context.readStreamShard(
                                 ORDERS.partitions().getFirst(),
                                 PartitionRequest.ReadChanges.OF_END,
-                                true,
+                                ShardReadRules.EXACT,
                                 _ -> {}),
                 STREAM);
     }

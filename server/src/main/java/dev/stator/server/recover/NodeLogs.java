@@ -79,7 +79,7 @@ final class NodeLogs implements WalReader.Visitor {
 
     private void add(Log log, ReplicaRecord record, long place) {
         switch (record) {
-            case ReplicaRecord.Hosted(var descriptor, var state) -> {
+            case ReplicaRecord.Hosted(var descriptor, var state, var _) -> {
                 log.descriptor = Optional.of(descriptor);
                 log.isHosted = true;
                 begin(log, state, place);

@@ -92,7 +92,7 @@ final class FeedChecker {
 
         @Override
         public void written(GroupId group, ReplicaRecord record) {
-            if (record instanceof ReplicaRecord.Hosted(var descriptor, var state)) {
+            if (record instanceof ReplicaRecord.Hosted(var descriptor, var state, var _)) {
                 partitions.computeIfAbsent(group, _ -> new Partition(descriptor));
                 note(group, state.entries());
             } else if (record

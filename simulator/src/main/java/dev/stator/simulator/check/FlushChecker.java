@@ -82,6 +82,7 @@ final class FlushChecker {
         @Override
         public void starting(Map<Long, Long> found) {
             keptLsns.putAll(found);
+            unflushedKeptLsns.clear(); // What a damaged change log was told is among them.
         }
 
         @Override

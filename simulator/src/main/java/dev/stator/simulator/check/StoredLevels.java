@@ -26,7 +26,8 @@ final class StoredLevels {
     /** Returns the level of a record of the WAL, with the entries in it. */
     static int ofRecord(ReplicaRecord record) {
         return switch (record) {
-            case ReplicaRecord.Hosted hosted -> ofProgress(hosted.state());
+            case ReplicaRecord.Hosted hosted ->
+                    hosted.keptLsn() > 0 ? 11 : ofProgress(hosted.state());
             case ReplicaRecord.Progress progress -> ofProgress(progress.record());
             case ReplicaRecord.Dropped dropped -> dropped.left().isPresent() ? 3 : 1;
             case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> 7;

@@ -163,7 +163,7 @@ final class SyncedLogChecker {
 
         private void take(GroupId group, ReplicaRecord record) {
             switch (record) {
-                case ReplicaRecord.Hosted(var _, var state) -> {
+                case ReplicaRecord.Hosted(var _, var state, var _) -> {
                     synced.put(group, Log.of(state));
                     holds(group, state.baseBallot(), state.baseLsn());
                     state.entries().forEach(entry -> holds(group, entry.ballot(), entry.lsn()));
@@ -221,7 +221,7 @@ final class SyncedLogChecker {
                     .anyMatch(written ->
                             written.group().equals(group)
                                     && written.record()
-                                            instanceof ReplicaRecord.Hosted(var _, var state)
+                                            instanceof ReplicaRecord.Hosted(var _, var state, var _)
                                     && state.baseLsn() == 0);
         }
 

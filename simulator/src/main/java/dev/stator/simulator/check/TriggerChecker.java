@@ -265,6 +265,11 @@ public final class TriggerChecker implements CommittedWrites {
         return progress.givenUp() >= givenUp && progress.trimmed() == 0;
     }
 
+    /** Returns how many changes a mapping has neither delivered nor given up. */
+    public long owedBy(String uuid) {
+        return changes.stream().filter(subscription(uuid)::owes).count();
+    }
+
     public void violated(String what) {
         violations.add(NAME, what);
     }

@@ -42,7 +42,7 @@ final class LogWatch {
                 Long before = lastLsn.put(group, entries.getLast().lsn());
                 yield before != null && entries.getFirst().lsn() <= before;
             }
-            case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint) -> {
+            case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint, var _) -> {
                 lastLsn.put(group, checkpoint.baseLsn() + checkpoint.entries().size());
                 yield false;
             }

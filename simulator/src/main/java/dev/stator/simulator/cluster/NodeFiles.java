@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** What a node keeps in its data directory, opened in the order in which the server does it. */
 final class NodeFiles {
     private static final String WAL_DIRECTORY = "wal";
 
-    private static final String CHANGES_DIRECTORY = "changes";
-    private static final String BACKLOG_DIRECTORY = "backlog";
+    static final String CHANGES_DIRECTORY = "changes";
+    static final String BACKLOG_DIRECTORY = "backlog";
     private static final String SPOOL_DIRECTORY = "spool";
 
     /** Small files of the change log, so that they are sealed. */
@@ -83,7 +84,7 @@ final class NodeFiles {
         return created;
     }
 
-    ChangeLog openChanges(long retentionMillis) throws IOException {
+    ChangeLog openChanges(long retentionMillis, Consumer<String> onLoss) throws IOException {
         Disk directory = disk.subdirectory(CHANGES_DIRECTORY);
         return ChangeLog.open(
                 directory,
@@ -93,9 +94,7 @@ final class NodeFiles {
                         CHANGES_FILE_MILLIS,
                         retentionMillis,
                         Long.MAX_VALUE / 4),
-                loss -> {
-                    throw new IllegalStateException(loss);
-                });
+                onLoss);
     }
 
     Disk directory() {

@@ -111,10 +111,13 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
         files.lastGroupLost()
                 .ifPresent(last ->
                         shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
-        this.changes = files.openChanges(node.cluster().region().retentionMillis());
+        this.changes =
+                files.openChanges(
+                        node.cluster().region().retentionMillis(), node.changeFiles()::reported);
         shards.forEach(
                 shard -> shard.logged().filesEndAt(store.appliedPositions(), changes.lastLsns()));
         SharedWal opened = files.openWal(new ReplayToShards());
+        mendChanges();
         this.backlog =
                 node.cluster().setup().usual().backlogs()
                         ? Optional.of(files.openBacklog(changes))
@@ -251,6 +254,16 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
         @Override
         public void changesDurable() {
             shards.forEach(ShardProcess::onChangesDurable);
+        }
+    }
+
+    /** As the server does, before the WAL's entries are added to the change log. */
+    private void mendChanges() throws IOException {
+        if (!changes.isComplete()) {
+            shards.forEach(shard -> shard.logged().markLostChanges(store.appliedPositions()));
+            changes.mend();
+            shards.forEach(shard ->
+                    shard.logged().filesEndAt(store.appliedPositions(), changes.lastLsns()));
         }
     }
 

@@ -81,6 +81,7 @@ public final class SimulatedNode {
     private final UUID uuid;
     private final SplittableRandom random;
     private final SimulatedDisk disk = new SimulatedDisk();
+    private final ChangeFileDamage changeFiles = new ChangeFileDamage(this, disk);
     private final NodeClock clock;
     private final WallClock wallClock;
     private final ForgottenGroups forgotten = new ForgottenGroups();
@@ -265,6 +266,10 @@ public final class SimulatedNode {
     /** This node's change log; none where it is down. */
     public Optional<ChangeLog> changes() {
         return Optional.ofNullable(process).map(NodeProcess::changes);
+    }
+
+    public ChangeFileDamage changeFiles() {
+        return changeFiles;
     }
 
     /** This node's MemDS; none where it is down. */

@@ -153,6 +153,8 @@ public enum RareEvent {
     TABLE_CREATED("a table comes into being while faults come"),
     TABLE_OF_MANY_PARTITIONS("a table of more than twenty partitions is used"),
     TABLE_DELETED("a table is deleted"),
+    CHANGES_FOUND_LOST("a node finds that files of its change log are damaged or missing"),
+    LOST_RECORDS_COUNTED("a trigger counts records that no node has any more"),
     FORGOTTEN_GROUP_ASKED_FOR("a node is asked for a replica of a group that it has forgotten"),
     CACHED_VECTORS_SEARCHED("a search meets blocks of the vector cache"),
     RESTORED_VECTORS_SEARCHED("the vector indexes of a restored table are searched"),

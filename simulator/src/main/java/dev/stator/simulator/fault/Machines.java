@@ -203,6 +203,14 @@ final class Machines {
         }
     }
 
+    /** Most often the node is started anew right after it, and has only the files to go by. */
+    void damageChangeLog(SplittableRandom choices) {
+        if (choices.nextInt(3) != 0) {
+            kill(victim, 1_000);
+        }
+        victim.changeFiles().strike(choices);
+    }
+
     private void loseStore() {
         simulation.note("the store of " + victim.name() + " is lost");
         victim.crash(SimulatedNode.Crash.PROCESS);

@@ -1,5 +1,6 @@
 package dev.stator.simulator.fault;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
@@ -28,6 +29,7 @@ public final class Nemesis {
     /** No partition splits while a member is away: where they are to, other faults are rarer. */
     private static final int CALMER_WHERE_SPLITTING = 5;
 
+    private static final long CHANGE_LOG_EVERY_MILLIS_MAX = 20_000;
     private static final int SPLIT_STRUCK_ONE_IN = 5;
     private static final long SPLIT_DOWN_MILLIS_MAX = 4_000;
 
@@ -45,6 +47,7 @@ public final class Nemesis {
     private final Deque<Fault> opening = new ArrayDeque<>();
 
     private long strikesLeft;
+    private long changeLogStrikes;
     private long splitStruckNanos;
     private boolean active;
 
@@ -86,6 +89,30 @@ public final class Nemesis {
     }
 
     /**
+     * Also damages the files of one machine's change log and backlog, from the start until the
+     * stop. Only from feature level 11 on does a node know where its change log should end.
+     */
+    public void damageChangeLogs() {
+        if (!cluster.versions().isUpgrade()
+                && cluster.setup().usual().snapshotLevel() >= FeatureLevel.CHANGE_LOG_ENDS) {
+            planChangeLogDamage(simulation.split());
+        }
+    }
+
+    private void planChangeLogDamage(SplittableRandom choices) {
+        simulation.after(
+                choices.nextLong(CHANGE_LOG_EVERY_MILLIS_MAX) * MILLIS,
+                () -> {
+                    if (active && strikesLeft > 0) {
+                        strikesLeft--;
+                        changeLogStrikes++;
+                        machines.damageChangeLog(choices);
+                        planChangeLogDamage(choices);
+                    }
+                });
+    }
+
+    /**
      * Undoes everything: from now on all machines run that are not lost for good, and all reach
      * each other.
      */
@@ -103,7 +130,7 @@ public final class Nemesis {
 
     /** How many faults there were. */
     public long strikes() {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
+        return counts.values().stream().mapToLong(Long::longValue).sum() + changeLogStrikes;
     }
 
     private void planNext() {

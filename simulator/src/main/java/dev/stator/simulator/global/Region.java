@@ -132,6 +132,9 @@ final class Region {
         hasFaults = on;
         if (on) {
             nemeses.getLast().start(List.of());
+            if (swarm.brings(Fault.DAMAGE)) {
+                nemeses.getLast().damageChangeLogs();
+            }
         } else {
             nemeses.getLast().stop();
         }

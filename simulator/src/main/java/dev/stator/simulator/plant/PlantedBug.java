@@ -38,6 +38,9 @@ public enum PlantedBug {
     FORGET_CHANGES_OF_OTHERS(
             "a node that is no member of a group any more does not tell what it has kept of it"),
     SKIP_HEALED_RECORD("the stream records that a node sends to heal another lack their first one"),
+    TRUST_SHORT_CHANGE_LOG("a replica takes a change log that has lost its end for a whole one"),
+    END_UNKNOWN_SHARD(
+            "a node that knows nothing of a deleted table says that no record is missing"),
     SWAP_IN_ONE_STEP("members are exchanged by a majority of the new ones alone"),
     VOTE_THOUGH_REMOVED("a node that was removed from a group, and has forgotten its log, votes"),
     COUNT_FORMER_MEMBERS("a leader goes on counting the leases that former members grant"),
@@ -104,6 +107,7 @@ public enum PlantedBug {
         return this == FORGET_LOST_CHANGES
                 || this == FORGET_CHANGES_OF_OTHERS
                 || this == SKIP_HEALED_RECORD
+                || this == TRUST_SHORT_CHANGE_LOG
                 || this == SKIP_RECORDS_AT_SPLIT
                 || needsTriggers()
                 || needsRollOver();
@@ -119,6 +123,7 @@ public enum PlantedBug {
     /** Whether the mistake shows only in what functions are given. */
     public boolean needsTriggers() {
         return this == FORGET_SHARD_PARENTS
+                || this == END_UNKNOWN_SHARD
                 || this == FAILURE_AS_SUCCESS
                 || this == UNSTARTED_AS_FAILURE;
     }
@@ -196,6 +201,8 @@ public enum PlantedBug {
             case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
             case SKIP_INDEX_CHANGE -> new Rewriting.SkipsIndexChanges();
             case SKIP_HEALED_RECORD -> new Rewriting.SkipsHealedRecords();
+            case TRUST_SHORT_CHANGE_LOG -> new WrongChangeLogs.TrustsShortLog();
+            case END_UNKNOWN_SHARD -> new WrongChangeLogs.EndsUnknownShard();
             case SKIP_SWEEP -> new Rewriting.ListsNoEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();

@@ -29,7 +29,7 @@ final class ReplicaLogs {
                     append(log(group), entries);
                 }
             }
-            case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint) -> {
+            case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint, var _) -> {
                 Log fresh = new Log();
                 fresh.baseLsn = checkpoint.baseLsn();
                 fresh.baseBallot = checkpoint.baseBallot();

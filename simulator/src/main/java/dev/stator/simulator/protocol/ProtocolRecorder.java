@@ -136,7 +136,8 @@ public final class ProtocolRecorder implements ClusterObserver {
                 return null;
             }
             return switch (record) {
-                case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint) -> checkpoint;
+                case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint, var _) ->
+                        checkpoint;
                 case ReplicaRecord.Progress(GroupRecord progress) -> progress;
                 case ReplicaRecord.Dropped _, ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ ->
                         null;

@@ -102,6 +102,11 @@ public final class TriggerClient {
         await(() -> all(owner -> owner.isGone) && functions.areIdle(), "the mappings stay");
     }
 
+    /** Plays {@link LostRecords}, which ends the history. */
+    public void loseRecords(BooleanSupplier isHealthy) {
+        new LostRecords(workload, store, isHealthy).run();
+    }
+
     private boolean all(Predicate<Owner> holds) {
         return owners.stream().allMatch(holds);
     }

@@ -3,7 +3,9 @@ package dev.stator.storage.changelog;
 import dev.stator.storage.changelog.BlockIndex.Block;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -42,7 +44,7 @@ final class ChangeFiles {
                 if (open != null && open.name().equals(file.name())) {
                     return new Located(block, open);
                 }
-                DiskFile opened = disk.open(file.name().toString());
+                DiskFile opened = openKnown(file.name());
                 if (open != null) {
                     open.file().close();
                 }
@@ -54,14 +56,16 @@ final class ChangeFiles {
 
     /** Opens a file for a reader, or returns null if it was sealed or deleted meanwhile. */
     synchronized @Nullable DiskFile open(ChangeFile.Name name) throws IOException {
-        return files.stream().anyMatch(file -> file.name().equals(name))
-                ? disk.open(name.toString())
-                : null;
+        return files.stream().anyMatch(file -> file.name().equals(name)) ? openKnown(name) : null;
     }
 
     /** Opens a file that the caller keeps from being deleted meanwhile. */
-    synchronized DiskFile openHealed(ChangeFile.Name name) throws IOException {
-        return disk.open(name.toString());
+    synchronized DiskFile openKnown(ChangeFile.Name name) throws IOException {
+        try {
+            return disk.open(name.toString());
+        } catch (NoSuchFileException | FileNotFoundException _) {
+            return new MissingFile(name.toString());
+        }
     }
 
     synchronized List<ChangeFile> all() {
@@ -110,12 +114,16 @@ final class ChangeFiles {
 
     synchronized void delete(ChangeFile file) throws IOException {
         files.remove(file);
-        disk.delete(file.name().toString());
+        delete(file.name());
     }
 
     /** Deletes a file that readers do not see any more. */
     synchronized void delete(ChangeFile.Name name) throws IOException {
-        disk.delete(name.toString());
+        try {
+            disk.delete(name.toString());
+        } catch (NoSuchFileException | FileNotFoundException _) {
+            // It was removed behind the log's back, which is damage like any other.
+        }
     }
 
     /** Also those that were begun, and that no reader has seen. */

@@ -13,12 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -46,7 +44,9 @@ import org.slf4j.LoggerFactory;
  * Each block says which LSN its group's log had reached before it. So a reader sees what is
  * missing, whatever the reason: a file deleted with age, a damaged block, a snapshot in the place
  * of entries. Before the last file goes that knows a group, a mark with its last LSN is written
- * into the newest. Entries from other nodes fill such gaps; they are in {@link HealedFiles}.
+ * into the newest. No chain shows that its own end is lost; a replica's checkpoint in the WAL does,
+ * and the replica then calls {@link #begins}. Entries from other nodes fill such gaps; they are in
+ * {@link HealedFiles}.
  *
  * <h2>Threads</h2>
  *
@@ -71,7 +71,7 @@ public final class ChangeLog implements AutoCloseable {
     private final HealedFiles healed;
     private final Healing healing;
     private final GivenEntries given = new GivenEntries();
-    private final Set<String> damage = ConcurrentHashMap.newKeySet();
+    private final Damage damage;
     private final AtomicLong filesOverBudget = new AtomicLong();
 
     // ---- Of the owner
@@ -93,6 +93,7 @@ public final class ChangeLog implements AutoCloseable {
         this.onLoss = onLoss;
         this.files = new ChangeFiles(disk);
         this.healed = new HealedFiles(files, node);
+        this.damage = new Damage(files, healed, node, onLoss);
         this.healing = new Healing(this, new DeletedEntries(disk, node));
     }
 
@@ -206,6 +207,7 @@ public final class ChangeLog implements AutoCloseable {
             files.put(found.file());
             if (grows) {
                 newest = found.file();
+                damage.checkBlocks(found.file(), _ -> true, new TreeSet<>());
                 writing = disk.open(name.toString());
             }
         } else if (found.file().index().size() == 0) {
@@ -310,24 +312,7 @@ public final class ChangeLog implements AutoCloseable {
      * @param goesOn is told the size of each block that was read; false ends the check
      */
     public SortedSet<String> check(IntPredicate goesOn) throws IOException {
-        SortedSet<String> found = new TreeSet<>();
-        for (ChangeFile file :
-                Stream.concat(files.all().stream(), healed.all().stream()).toList()) {
-            try (DiskFile opened =
-                    file.name().healed() ? healed.open(file) : files.open(file.name())) {
-                for (int i = 0; opened != null && i < file.index().size(); i++) {
-                    Block block = file.index().block(i);
-                    if (BlockReader.read(opened, file.name().format(node), block) == null) {
-                        damaged(file.name(), block);
-                        found.add(file.name().toString());
-                    }
-                    if (!goesOn.test(block.length())) {
-                        return found;
-                    }
-                }
-            }
-        }
-        return found;
+        return damage.checkBlocks(goesOn);
     }
 
     GivenEntries given() {
@@ -346,22 +331,12 @@ public final class ChangeLog implements AutoCloseable {
         return node;
     }
 
-    boolean isDamaged(ChangeFile.Name file, Block block) {
-        return !damage.isEmpty() && damage.contains(file + "@" + block.offset());
+    Damage damage() {
+        return damage;
     }
 
-    int damagedBlocks() {
-        return damage.size();
-    }
-
-    /** A block cannot be read. */
-    void damaged(ChangeFile.Name file, Block block) {
-        healed.damaged(file, block);
-        if (damage.add(file + "@" + block.offset())) {
-            onLoss.accept(
-                    "%s is damaged: changes of partition %d after %d and up to %d are missing"
-                            .formatted(file, block.group(), block.afterLsn(), block.lastLsn()));
-        }
+    void report(String loss) {
+        onLoss.accept(loss);
     }
 
     // ---- Writing
@@ -391,6 +366,7 @@ public final class ChangeLog implements AutoCloseable {
             return;
         }
         try {
+            sealIfShortened();
             append(entries);
         } catch (IOException e) {
             throw fail(e);
@@ -455,6 +431,8 @@ public final class ChangeLog implements AutoCloseable {
     public void tidy(long nowMillis, LongPredicate hosted) throws IOException {
         checkSound();
         try {
+            sealIfShortened();
+            damage.checkSizes();
             ChangeFile file = newest;
             if (file != null
                     && (file.sizeBytes() >= options.fileBytes()
@@ -466,6 +444,15 @@ public final class ChangeLog implements AutoCloseable {
             throw fail(e);
         }
         deleteOld(nowMillis, hosted);
+    }
+
+    /** What is written to a file that was removed would be lost too. */
+    private void sealIfShortened() throws IOException {
+        ChangeFile file = newest;
+        if (file != null && damage.isShortened(file)) {
+            endNewest();
+            seal(file);
+        }
     }
 
     /** What comes next goes into a new file. */
@@ -481,7 +468,7 @@ public final class ChangeLog implements AutoCloseable {
         ChangeFile.Name name = new ChangeFile.Name(file.name().number(), true);
         ChangeFile sealed;
         try (DiskFile target = files.create(name, node);
-                DiskFile source = disk.open(file.name().toString())) {
+                DiskFile source = files.openKnown(file.name())) {
             sealed = merge(file, source, target, name);
             target.sync();
         }
@@ -503,7 +490,7 @@ public final class ChangeLog implements AutoCloseable {
             Block block = file.index().block(i);
             List<KeptEntry> entries = BlockReader.read(source, format, block);
             if (entries == null) {
-                damaged(file.name(), block);
+                damage.found(file.name(), block);
                 entries = List.of(KeptEntry.mark(block.lastLsn(), file.oldestMillis()));
             }
             for (KeptEntry entry : entries) {
@@ -663,7 +650,7 @@ public final class ChangeLog implements AutoCloseable {
                 all.size() + healed.count(),
                 oldest,
                 filesOverBudget.get(),
-                damage.size());
+                damage.count());
     }
 
     private void checkSound() throws IOException {

@@ -114,6 +114,11 @@ final class GivenEntries {
         return new Tail(known.flushedLsn, gaps);
     }
 
+    synchronized long flushedLsn(long group) {
+        Group known = groups.get(group);
+        return known == null ? 0 : known.flushedLsn;
+    }
+
     synchronized boolean knows(long group) {
         return groups.containsKey(group);
     }

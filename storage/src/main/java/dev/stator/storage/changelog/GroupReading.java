@@ -70,7 +70,7 @@ final class GroupReading implements AutoCloseable {
             List<KeptEntry> entries =
                     BlockReader.read(file, name.format(log.node()), located.block());
             if (entries == null) {
-                log.damaged(name, located.block());
+                log.damage().found(name, located.block());
             } else {
                 visit(entries);
             }
@@ -89,7 +89,7 @@ final class GroupReading implements AutoCloseable {
         List<KeptEntry> entries =
                 BlockReader.read(open.file(), open.name().format(log.node()), block);
         if (entries == null) {
-            log.damaged(open.name(), block);
+            log.damage().found(open.name(), block);
             lacks(block.lastLsn());
         } else {
             visit(entries);

@@ -126,13 +126,13 @@ final class HealedFiles {
                 ? null
                 : new Located(
                         file.index().block(file.index().firstBeyond(group, lsn)),
-                        new OpenFile(file.name(), directory.openHealed(file.name())));
+                        new OpenFile(file.name(), directory.openKnown(file.name())));
     }
 
     /** Opens a file, or returns null if readers do not use it any more. */
     synchronized @Nullable DiskFile open(ChangeFile file) throws IOException {
         return file.equals(of(group(file)).get(lastLsn(file)))
-                ? directory.openHealed(file.name())
+                ? directory.openKnown(file.name())
                 : null;
     }
 

@@ -55,6 +55,19 @@ final class Healing implements HealingPort {
     }
 
     @Override
+    public long durableLsn(GroupId group) {
+        return log.given().flushedLsn(group.value());
+    }
+
+    @Override
+    public void reportLostEnds(int groups) {
+        log.report(
+                "the change log is damaged or has lost a file: the newest changes of "
+                        + groups
+                        + " partitions are missing, and are copied from other nodes");
+    }
+
+    @Override
     public List<Gap> gaps(GroupId group, long nowMillis) {
         GivenEntries.Tail tail = log.given().tail(group.value()); // First, since a flush moves it.
         List<Gap> gaps = inFiles(group.value(), tail.flushedLsn());
@@ -77,7 +90,7 @@ final class Healing implements HealingPort {
             for (int i = first; i >= 0 && i < index.size() && index.group(i) == group; i++) {
                 Block block = index.block(i);
                 boolean isMark = block.afterLsn() == block.lastLsn();
-                if (!isMark && block.afterLsn() < toLsn && !log.isDamaged(file.name(), block)) {
+                if (!isMark && block.afterLsn() < toLsn && !log.damage().has(file.name(), block)) {
                     if (block.afterLsn() > reachedLsn) {
                         gaps.add(new Gap(reachedLsn, block.afterLsn()));
                     }
@@ -93,7 +106,7 @@ final class Healing implements HealingPort {
 
     @Override
     public int damageCount() {
-        return log.damagedBlocks();
+        return log.damage().count();
     }
 
     /** Without room for another file, entries older than all that the log has would go at once. */

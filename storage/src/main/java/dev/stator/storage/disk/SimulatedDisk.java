@@ -112,6 +112,14 @@ public final class SimulatedDisk {
         file(path).sync();
     }
 
+    /** Removes a file durably, as a damaged file system or an operator might. */
+    public void remove(String path) throws IOException {
+        int slash = path.lastIndexOf('/');
+        SimulatedDirectory parent = directory(slash < 0 ? "" : path.substring(0, slash));
+        parent.remove(path.substring(slash + 1));
+        parent.sync();
+    }
+
     /** Removes everything: a new disk in place of the old one. The disk must be free. */
     public void wipe() {
         requireFree();

@@ -132,6 +132,42 @@ class HealingTest {
     }
 
     @Test
+    void aFileThatIsRemovedWhileTheLogIsOpenIsAGap() throws IOException {
+        give(0, 5, MILLIS);
+        give(5, 9, MILLIS);
+        disk.remove(GivenHistory.path(GivenHistory.files(disk).getLast()));
+        log.tidy(MILLIS, _ -> true);
+        assertThat(gaps()).containsExactly(new Gap(5, 9));
+        assertThat(history.check(log, 1, 5, 9)).isEqualTo(9);
+
+        give(9, 10, MILLIS + RETENTION_MILLIS);
+        assertThat(GivenHistory.files(disk)).as("it expires like the others").hasSize(1);
+    }
+
+    @Test
+    void whatFollowsTheRemovalOfTheGrowingFileGoesIntoANewOne() throws IOException {
+        log.give(GROUP, history.next(1, 1), MILLIS);
+        log.flush();
+        disk.remove(GivenHistory.path(GivenHistory.files(disk).getLast()));
+        log.give(GROUP, history.next(1, 2), MILLIS);
+        log.flush();
+        disk.killProcess();
+        log = GivenHistory.open(disk, OPTIONS);
+        assertThat(gaps()).containsExactly(new Gap(0, 1));
+        assertThat(log.healing().durableLsn(GROUP)).isEqualTo(2);
+    }
+
+    @Test
+    void damageInTheGrowingFileIsFoundAtTheStart() throws IOException {
+        log.give(GROUP, history.next(1, 1), MILLIS);
+        log.close();
+        disk.killProcess();
+        damage(".open");
+        log = GivenHistory.open(disk, OPTIONS);
+        assertThat(gaps()).containsExactly(new Gap(0, 1));
+    }
+
+    @Test
     void whatHasExpiredIsNotStoredBeforeItsFeatureLevel() throws IOException {
         give(0, 5, MILLIS);
         give(5, 9, MILLIS + RETENTION_MILLIS);

@@ -29,6 +29,7 @@ import java.util.SequencedMap;
  *                     ParentGroup, ParentOpenedAtMillis   of the shard before that one
  *                     Later                               SinceLsn and OpenedAtMillis of the others
  *                   The entry is empty for a partition split off after the stream had ended
+ * HasEnds           true once its table is deleted; from feature level 11 on
  * Tags              keys and values alternating, if there are any; from feature level 9 on
  * Policy, PolicyRevision, PolicyEvaluated   as for a table; from feature level 9 on
  * </pre>
@@ -42,6 +43,7 @@ final class StreamItems {
     private static final String CREATED_AT = "CreatedAtMillis";
     private static final String ENDED_AT = "EndedAtMillis";
     private static final String BOUNDS = "Bounds";
+    private static final String HAS_ENDS = "HasEnds";
     private static final String TAGS = "Tags";
     private static final String SINCE = "SinceLsn";
     private static final String UNTIL = "UntilLsn";
@@ -65,6 +67,9 @@ final class StreamItems {
                 entry.put(ENDED_AT, number(endedAtMillis));
             }
             entry.put(BOUNDS, encodeBounds(stream.createdAtMillis(), stream.bounds()));
+            if (stream.hasEnds()) {
+                entry.put(HAS_ENDS, new AttributeValue.Bool(true));
+            }
             putResource(stream.resource(), entry);
             encoded.add(entry.toMap());
         }
@@ -156,7 +161,8 @@ final class StreamItems {
                                     ? null
                                     : Long.valueOf(SystemItems.number(entry, ENDED_AT)),
                             decodeBounds(createdAtMillis, SystemItems.list(entry, BOUNDS)),
-                            resource(entry)));
+                            resource(entry),
+                            entry.get(HAS_ENDS) != null));
         }
         return streams;
     }

@@ -22,15 +22,27 @@ import org.jspecify.annotations.Nullable;
  * @param endedAtMillis when all partitions knew that the stream is disabled; null until then
  * @param bounds the stream shards of each partition, in the order of the partitions; empty until
  *     all partitions know the stream
+ * @param hasEnds whether its table is deleted, and each replica tells the change log where it ends
  */
 public record StreamRecord(
         TableSettings.Stream settings,
         long createdAtMillis,
         @Nullable Long endedAtMillis,
         List<StreamShardLine> bounds,
-        StreamResource resource) {
+        StreamResource resource,
+        boolean hasEnds) {
     public StreamRecord {
         bounds = List.copyOf(bounds);
+    }
+
+    /** A stream of a table that exists. */
+    public StreamRecord(
+            TableSettings.Stream settings,
+            long createdAtMillis,
+            @Nullable Long endedAtMillis,
+            List<StreamShardLine> bounds,
+            StreamResource resource) {
+        this(settings, createdAtMillis, endedAtMillis, bounds, resource, false);
     }
 
     static StreamRecord created(TableSettings.Stream settings, long nowMillis) {
@@ -52,7 +64,12 @@ public record StreamRecord(
                 createdAtMillis,
                 endedAtMillis,
                 bounds,
-                resource);
+                resource,
+                hasEnds);
+    }
+
+    StreamRecord withEnds() {
+        return new StreamRecord(settings, createdAtMillis, endedAtMillis, bounds, resource, true);
     }
 
     /**
@@ -76,7 +93,12 @@ public record StreamRecord(
                             : StreamShardLine.first(known.get(i), createdAtMillis));
         }
         return new StreamRecord(
-                settings, createdAtMillis, settings.enabled() ? null : nowMillis, lines, resource);
+                settings,
+                createdAtMillis,
+                settings.enabled() ? null : nowMillis,
+                lines,
+                resource,
+                hasEnds);
     }
 
     /**
@@ -149,11 +171,11 @@ public record StreamRecord(
     }
 
     StreamRecord with(List<StreamShardLine> lines) {
-        return new StreamRecord(settings, createdAtMillis, endedAtMillis, lines, resource);
+        return new StreamRecord(settings, createdAtMillis, endedAtMillis, lines, resource, hasEnds);
     }
 
     public StreamRecord with(StreamResource changed) {
-        return new StreamRecord(settings, createdAtMillis, endedAtMillis, bounds, changed);
+        return new StreamRecord(settings, createdAtMillis, endedAtMillis, bounds, changed, hasEnds);
     }
 
     /** Returns the time in the id of the stream's youngest shard. */

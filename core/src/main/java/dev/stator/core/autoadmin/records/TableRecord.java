@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin.records;
 
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.Item;
 import dev.stator.model.key.XxHash64;
@@ -306,8 +307,21 @@ public record TableRecord(
         return with(version, changed, false);
     }
 
-    /** Returns this version with its stream disabled, as part of the table's deletion. */
-    public TableRecord withStreamEnded() {
+    /**
+     * Returns this version with its streams as the table's deletion leaves them at a feature level.
+     */
+    public TableRecord withStreamsOfDeleted(int level) {
+        TableRecord ended = withStreamEnded();
+        return level < FeatureLevel.STREAM_ENDS
+                ? ended
+                : ended.with(
+                        ended.version,
+                        ended.streams.stream().map(StreamRecord::withEnds).toList(),
+                        ended.isDefined);
+    }
+
+    /** Returns this version with its stream disabled. */
+    TableRecord withStreamEnded() {
         StreamRecord latest = latestStream();
         if (latest == null || !latest.settings().enabled()) {
             return this;

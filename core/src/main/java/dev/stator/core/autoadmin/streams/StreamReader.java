@@ -61,11 +61,12 @@ final class StreamReader {
         ask(
                 reply,
                 () -> {
-                    StreamDescriptor stream =
-                            find(request.accountId(), request.stream())
-                                    .described()
-                                    .narrowedTo(request.choice());
+                    Found found = find(request.accountId(), request.stream());
+                    StreamDescriptor stream = found.described().narrowedTo(request.choice());
                     OptionalLong since = context.records().clusterLevel().namedSinceMillis();
+                    if (found.stream().hasEnds()) {
+                        return new AdminResponse.StreamWithEnds(stream, since.orElseThrow());
+                    }
                     return since.isPresent()
                             ? new AdminResponse.NamedStream(stream, since.getAsLong())
                             : new AdminResponse.Stream(stream);

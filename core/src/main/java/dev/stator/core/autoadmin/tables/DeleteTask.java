@@ -46,7 +46,8 @@ final class DeleteTask extends TableTask {
             return;
         }
         TableRecord after =
-                before.changed(before.table().withStatus(TableStatus.DELETING)).withStreamEnded();
+                before.changed(before.table().withStatus(TableStatus.DELETING))
+                        .withStreamsOfDeleted(records().level());
         if (beginWriting()) {
             tables().replace(before, after, commit -> committed(commit, after));
         }

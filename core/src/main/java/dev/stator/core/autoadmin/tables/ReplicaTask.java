@@ -93,7 +93,7 @@ final class ReplicaTask extends TableTask {
     private TableRecord changed(TableRecord before, TableDescriptor wanted) {
         TableRecord changed = before.changed(wanted);
         if (wanted.status() == TableStatus.DELETING) {
-            return changed.withStreamEnded();
+            return changed.withStreamsOfDeleted(records().level());
         }
         boolean isSameForPartitions =
                 Objects.equals(before.definition().global(), changed.definition().global())

@@ -18,6 +18,7 @@ import dev.stator.core.wire.HealingMessage.RecordsFound;
 import dev.stator.core.wire.HealingMessage.RecordsWanted;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
@@ -77,6 +78,7 @@ public final class RecordHealer {
     /** The damage for which all replicas were examined; negative before the first time. */
     private int damageCount = -1;
 
+    private boolean areEndsRecorded;
     private long resumeAtNanos;
     private long pacedUntilNanos;
     private int reads;
@@ -183,6 +185,10 @@ public final class RecordHealer {
     public void onTick() {
         if (!isInForce()) {
             return;
+        }
+        if (!areEndsRecorded && shard.port().featureLevel() >= FeatureLevel.CHANGE_LOG_ENDS) {
+            areEndsRecorded = true;
+            replicas.all().forEach(HostedReplica::recordChangeLogEnd);
         }
         long now = shard.nowNanos();
         int found = log().damageCount();
@@ -291,6 +297,14 @@ public final class RecordHealer {
             return;
         }
         question = null;
+        Invariants.check(
+                found.entries().isEmpty()
+                        || (found.afterLsn() >= asked.wanted().afterLsn()
+                                && found.readToLsn() <= asked.wanted().toLsn()
+                                && found.readToLsn() == found.entries().getLast().entry().lsn()),
+                "a gap counts as filled only as far as the entries that were asked for reach",
+                found.readToLsn(),
+                asked.wanted());
         if (found.readToLsn() <= asked.wanted().afterLsn()) {
             postpone(asked.search());
         } else if (found.entries().isEmpty()) {

@@ -22,16 +22,15 @@ public final class AbsentReplicas {
     }
 
     /**
-     * Takes over the stream reads of a replica that is about to be dropped. Its successors begin
-     * with a snapshot, so only former members can tell that no change is missing before it.
+     * Takes over the stream reads of a replica that is about to be dropped. The change log is told
+     * where the replica ends, since it answers for nothing beyond its last entry.
      *
-     * @param groupStays whether other replicas take its place
      * @return whether the change log was given anything that may not be durable yet
      */
-    boolean takeOver(HostedReplica replica, boolean groupStays) {
-        Optional<LogEntry> end = groupStays ? replica.partition().endOfChanges() : Optional.empty();
+    boolean takeOver(HostedReplica replica) {
+        Optional<LogEntry> end = replica.partition().endOfChanges();
         end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
-        return replica.storage().hasLogged() || end.isPresent();
+        return replica.storage().changes().hasGiven() || end.isPresent();
     }
 
     /**
@@ -60,8 +59,8 @@ public final class AbsentReplicas {
     }
 
     /**
-     * Returns the LSN below which entries may be missing, or zero. A group that was never written
-     * to lacks none.
+     * Returns the LSN below which entries may be missing, or zero. If the change log does not know
+     * the group, the page reads to nowhere, and so vouches for nothing.
      */
     private static long missing(ReadChanges read, long completeLsn) {
         boolean lacks = completeLsn != ShardPort.NOT_IN_LOG && completeLsn > read.afterLsn();

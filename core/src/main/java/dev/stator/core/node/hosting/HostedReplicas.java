@@ -153,7 +153,7 @@ public final class HostedReplicas {
         for (LoggedReplicas.Logged known : logged.replicas()) {
             GroupId group = known.descriptor().group();
             StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
-            open(known.descriptor(), known.durable(), position);
+            open(known.descriptor(), known.durable(), position).recoverKept(known.keptLsn());
         }
         receiver.removeUnlessWanted(
                 tombstones.descriptors().stream()
@@ -295,12 +295,12 @@ public final class HostedReplicas {
                     dropNow(group, left);
                     afterwards.run();
                 };
-        if (replica != null
-                && absent.takeOver(replica, left.isPresent())
-                && !shard.port().diskIsFull()) {
+        if (replica == null || !absent.takeOver(replica) || shard.port().diskIsFull()) {
+            then.run();
+        } else if (left.isPresent() || replica.storage().changes().hasGiven()) {
             shard.port().flushStore(then);
         } else {
-            then.run();
+            shard.port().flushLog(then);
         }
     }
 

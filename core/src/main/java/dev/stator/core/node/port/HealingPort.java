@@ -12,6 +12,12 @@ public interface HealingPort {
     /** Tells the log that the feature level allows it to store which entries it has deleted. */
     void enable();
 
+    /** Returns the group's last LSN in the files that are synced; zero if they have none. */
+    long durableLsn(GroupId group);
+
+    /** Reports that the files have lost the last entries of so many groups. */
+    void reportLostEnds(int groups);
+
     /** Returns the gaps below the group's last entry, in order. Expired entries are no gap. */
     List<Gap> gaps(GroupId group, long nowMillis);
 

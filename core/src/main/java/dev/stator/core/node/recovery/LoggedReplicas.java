@@ -48,8 +48,12 @@ public final class LoggedReplicas {
     /** The highest group id whose log was lost with the node's disk, or {@link #NO_GROUP}. */
     private long logsLostUpTo = NO_GROUP;
 
-    /** A replica that the WAL has. */
-    public record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
+    /**
+     * A replica that the WAL has.
+     *
+     * @param keptLsn as in {@link ReplicaRecord.Hosted}
+     */
+    public record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable, long keptLsn) {}
 
     public LoggedReplicas(ShardPort port, Limits limits) {
         this.bound = new ReplayBound(limits);
@@ -76,8 +80,8 @@ public final class LoggedReplicas {
 
     void replay(GroupId group, ReplicaRecord record) {
         switch (record) {
-            case ReplicaRecord.Hosted(ReplicaDescriptor descriptor, var state) -> {
-                Logged fresh = new Logged(descriptor, new RecoveredReplica());
+            case ReplicaRecord.Hosted(ReplicaDescriptor descriptor, var state, long keptLsn) -> {
+                Logged fresh = new Logged(descriptor, new RecoveredReplica(), keptLsn);
                 fresh.durable.replay(state);
                 replicas.put(group, fresh);
                 dropped.remove(group);
@@ -163,13 +167,29 @@ public final class LoggedReplicas {
      * @return whether the change log lacked anything
      */
     public boolean completeChanges(Map<Long, StorePosition> positions) {
-        boolean lacked = false;
+        boolean lacked = markLostEnds();
         for (Logged known : replicas.values()) {
             GroupId group = known.descriptor.group();
             StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
             lacked |= completeChanges(group, known.durable, position);
         }
         return lacked;
+    }
+
+    /** Makes a gap of the entries that the change log had at a checkpoint, and has no more. */
+    private boolean markLostEnds() {
+        int groups = 0;
+        for (Logged known : replicas.values()) {
+            GroupId group = known.descriptor.group();
+            if (known.keptLsn > ends.keptLsns().getOrDefault(group.value(), 0L)) {
+                port.logBegins(group, known.keptLsn);
+                groups++;
+            }
+        }
+        if (groups > 0) {
+            port.healing().reportLostEnds(groups);
+        }
+        return groups > 0;
     }
 
     private boolean completeChanges(GroupId group, RecoveredReplica log, StorePosition position) {

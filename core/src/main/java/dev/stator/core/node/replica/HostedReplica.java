@@ -52,6 +52,10 @@ public final class HostedReplica
     private final LogBudget.Share logShare;
     private final long openedNanos;
     private long recordsPersisted;
+
+    /** What the last checkpoint says of the change log; see {@link ReplicaRecord.Hosted}. */
+    private long keptLsn;
+
     private boolean wantsFlush;
     private boolean stopped;
 
@@ -349,9 +353,28 @@ public final class HostedReplica
         ReplicaRecord written =
                 record instanceof GroupRecord.Checkpoint checkpoint
                         ? new ReplicaRecord.Hosted(
-                                descriptor.withMembers(group.baseMembers()), checkpoint)
+                                descriptor.withMembers(group.baseMembers()),
+                                checkpoint,
+                                noteKept(checkpoint.baseLsn()))
                         : new ReplicaRecord.Progress(record);
         shard.tickets().append(this, written, shard.nowNanos());
+    }
+
+    private long noteKept(long baseLsn) {
+        keptLsn = storage.changes().keptUpTo(baseLsn);
+        return keptLsn;
+    }
+
+    /** Takes what the WAL's last checkpoint says of the change log. */
+    public void recoverKept(long lsn) {
+        keptLsn = lsn;
+    }
+
+    /** Asks for a checkpoint if the last one could not say how far the change log reaches. */
+    public void recordChangeLogEnd() {
+        if (keptLsn == 0 && !stopped && storage.changes().keptUpTo(group.baseLsn()) > 0) {
+            shard.checkpoints().want(this, shard.nowNanos());
+        }
     }
 
     @Override

@@ -83,8 +83,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     private long reportAtNanos;
 
-    /** Whether the change log was given entries of the group in this run of the node. */
-    private boolean hasLogged;
+    private final LoggedChanges changes;
 
     /**
      * The reason to stop the replica after the current events, or null. No entry is applied while
@@ -102,6 +101,7 @@ public final class ReplicaStorage implements PartitionHost {
         this.replica = replica;
         this.descriptor = replica.descriptor();
         this.group = replica.group();
+        this.changes = new LoggedChanges(shard.port(), descriptor.group());
         this.reportAtNanos = shard.nowNanos();
         this.heat = new Heat(descriptor, shard.nowNanos());
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
@@ -149,8 +149,8 @@ public final class ReplicaStorage implements PartitionHost {
         freshness.applied(lsn);
     }
 
-    public boolean hasLogged() {
-        return hasLogged;
+    public LoggedChanges changes() {
+        return changes;
     }
 
     public boolean hasItems() {
@@ -283,7 +283,9 @@ public final class ReplicaStorage implements PartitionHost {
             spool.intake().give(id(), descriptor.tableId(), entry, replica.leads());
         }
         shard.port().applyToStore(batch);
-        hasLogged |= batch.logged().isPresent();
+        if (batch.logged().isPresent()) {
+            changes.given(entry.lsn());
+        }
         host.onTaken(replica, entry.lsn(), batch);
         wakeReads();
         Urgency urgency = partition.urgency();
@@ -406,6 +408,7 @@ public final class ReplicaStorage implements PartitionHost {
         isVoid = true;
         host.forgetSplits(replica);
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        changes.itemsLost();
         partition.close();
         wakeReads();
         group.loseStore();
@@ -565,13 +568,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
-        shard.port()
-                .readLog(
-                        descriptor.group(),
-                        afterLsn,
-                        toLsn,
-                        new ChangeCollector(page),
-                        complete -> then.accept(complete == ShardPort.NOT_IN_LOG ? 0 : complete));
+        changes.read(afterLsn, toLsn, page, then);
     }
 
     @Override

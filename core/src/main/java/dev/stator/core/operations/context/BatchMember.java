@@ -172,10 +172,10 @@ public final class BatchMember implements OperationContext {
     public void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
-            boolean exact,
+            ShardReadRules rules,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
         batch.readStreamShard(
-                partition, request, exact, outcome -> step(() -> then.accept(outcome)));
+                partition, request, rules, outcome -> step(() -> then.accept(outcome)));
     }
 
     @Override

@@ -143,12 +143,11 @@ public interface OperationContext {
      * Reads what a partition adds to a stream, wherever its changes are.
      *
      * @param partition as it is, or as it was when the stream ended
-     * @param exact whether the page may lack no change that a node may have which does not answer
      */
     void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
-            boolean exact,
+            ShardReadRules rules,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then);
 
     /** Writes several items, all of them or none. */

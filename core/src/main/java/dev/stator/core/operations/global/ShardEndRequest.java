@@ -7,6 +7,7 @@ import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
@@ -46,7 +47,7 @@ public record ShardEndRequest(StreamName stream, long groupId) implements ApiReq
         context.readStreamShard(
                 partition,
                 ReadChanges.OF_END,
-                true,
+                ShardReadRules.EXACT,
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ChangesRead end) ->

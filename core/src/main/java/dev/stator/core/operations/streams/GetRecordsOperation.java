@@ -6,6 +6,8 @@ import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.ShardReadRules;
+import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
@@ -23,6 +25,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +56,11 @@ public final class GetRecordsOperation {
 
     /** What the records are made by. */
     private record Source(
-            PartitionDescriptor partition, KeySchema key, StreamViewType viewType, long untilLsn) {}
+            PartitionDescriptor partition,
+            KeySchema key,
+            StreamViewType viewType,
+            long untilLsn,
+            UnknownRest unknownRest) {}
 
     public static void start(GetRecordsRequest request, OperationContext context) {
         GetRecordsOperation operation = new GetRecordsOperation(request, context);
@@ -86,7 +93,8 @@ public final class GetRecordsOperation {
                                                         partition,
                                                         key,
                                                         stream.viewType(),
-                                                        untilLsn)),
+                                                        untilLsn,
+                                                        UnknownRest.PENDING)),
                                 this::askControlPlane));
     }
 
@@ -96,10 +104,11 @@ public final class GetRecordsOperation {
                 iterator.stream(),
                 new StreamShardChoice.OfGroup(iterator.place().groupId()),
                 StreamLookup.NO_SUCH_STREAM,
-                found -> readStream(found.stream()));
+                this::readStream);
     }
 
-    private void readStream(StreamDescriptor stream) {
+    private void readStream(StreamLookup.Found found) {
+        StreamDescriptor stream = found.stream();
         StreamDescriptor.Part part =
                 stream.find(iterator.place().groupId())
                         .orElseThrow(() ->
@@ -118,7 +127,13 @@ public final class GetRecordsOperation {
         if (until != part.shards().untilLsn()) {
             iterator = iterator.endingAt(until);
         }
-        read(new Source(part.partition(), stream.table().key(), stream.stream().viewType(), until));
+        read(
+                new Source(
+                        part.partition(),
+                        stream.table().key(),
+                        stream.stream().viewType(),
+                        until,
+                        found.unknownRest()));
     }
 
     private void read(Source source) {
@@ -137,7 +152,8 @@ public final class GetRecordsOperation {
                         request.waitMillis(),
                         request.isStrict(),
                         request.ofWrites()),
-                iterator.isPatient() && !request.ofWrites(),
+                new ShardReadRules(
+                        iterator.isPatient() && !request.ofWrites(), source.unknownRest()),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ChangesRead page) -> answer(page, source);
@@ -161,8 +177,19 @@ public final class GetRecordsOperation {
     }
 
     private void answer(ChangesRead page, Source source) {
-        if (page.missingToLsn() > iterator.place().afterLsn() && iterator.isExact()) {
+        long afterLsn = iterator.place().afterLsn();
+        if (page.missingToLsn() > afterLsn && iterator.isExact()) {
             throw StreamShardIterator.trimmed();
+        }
+        Invariants.check(
+                page.changes().isEmpty()
+                        || (page.changes().getFirst().lsn() > afterLsn
+                                && page.changes().getLast().lsn() <= page.readToLsn()),
+                "an iterator moves only past the records of its page",
+                afterLsn,
+                page.readToLsn());
+        if (page.isEmpty() && Math.max(page.readToLsn(), page.missingToLsn()) <= afterLsn) {
+            iterator = iterator.caughtUp();
         }
         StreamRecords shard =
                 new StreamRecords(

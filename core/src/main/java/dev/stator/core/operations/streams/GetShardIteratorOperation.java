@@ -6,6 +6,7 @@ import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.ShardReadRules;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
@@ -45,7 +46,10 @@ public final class GetShardIteratorOperation {
 
     /** The shard that the request names. */
     private record Target(
-            StreamShard shard, PartitionDescriptor partition, SequenceNumbers numbers) {}
+            StreamShard shard,
+            PartitionDescriptor partition,
+            SequenceNumbers numbers,
+            ShardReadRules rules) {}
 
     public static void start(GetShardIteratorRequest request, OperationContext context) {
         GetShardIteratorOperation operation = new GetShardIteratorOperation(request, context);
@@ -112,7 +116,8 @@ public final class GetShardIteratorOperation {
                 new Target(
                         shard,
                         found.stream().find(shard.name().groupId()).orElseThrow().partition(),
-                        found.numbersOf(shard));
+                        found.numbersOf(shard),
+                        new ShardReadRules(true, found.unknownRest()));
         long since = shard.sinceLsn();
         switch (request.shardIteratorType()) {
             case TRIM_HORIZON ->
@@ -200,7 +205,7 @@ public final class GetShardIteratorOperation {
         context.readStreamShard(
                 target.partition(),
                 read,
-                true,
+                target.rules(),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ToReadChanges response) -> then.accept(response);

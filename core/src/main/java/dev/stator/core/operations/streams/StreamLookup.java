@@ -2,6 +2,7 @@ package dev.stator.core.operations.streams;
 
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
@@ -11,6 +12,7 @@ import dev.stator.core.wire.StreamShard;
 import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
+import dev.stator.model.table.TableStatus;
 import java.util.function.Consumer;
 
 /** Asks the control plane about one stream. */
@@ -24,8 +26,18 @@ final class StreamLookup {
      * A stream.
      *
      * @param namedSinceMillis as in {@link SequenceNumbers}
+     * @param hasEnds whether its table is deleted, and the replicas log where they end
      */
-    record Found(StreamDescriptor stream, long namedSinceMillis) {
+    record Found(StreamDescriptor stream, long namedSinceMillis, boolean hasEnds) {
+        UnknownRest unknownRest() {
+            if (hasEnds) {
+                return UnknownRest.LOST;
+            }
+            return stream.table().status() == TableStatus.DELETING
+                    ? UnknownRest.EMPTY
+                    : UnknownRest.PENDING;
+        }
+
         SequenceNumbers numbersOf(StreamShard shard) {
             return new SequenceNumbers(shard.name(), namedSinceMillis);
         }
@@ -61,9 +73,11 @@ final class StreamLookup {
         return response -> {
             switch (response) {
                 case AdminResponse.Stream(StreamDescriptor found) ->
-                        then.accept(new Found(found, SequenceNumbers.NEVER));
+                        then.accept(new Found(found, SequenceNumbers.NEVER, false));
                 case AdminResponse.NamedStream(StreamDescriptor found, long sinceMillis) ->
-                        then.accept(new Found(found, sinceMillis));
+                        then.accept(new Found(found, sinceMillis, false));
+                case AdminResponse.StreamWithEnds(StreamDescriptor found, long sinceMillis) ->
+                        then.accept(new Found(found, sinceMillis, true));
                 case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
                         context.fail(new ApiError.ResourceNotFound(notFound));
                 case AdminResponse.Failed(ApiError error) -> context.fail(error);

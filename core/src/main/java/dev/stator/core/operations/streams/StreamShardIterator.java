@@ -165,6 +165,15 @@ record StreamShardIterator(
     }
 
     /**
+     * Returns this iterator for a reader at the end: what is written from now on is no old record.
+     */
+    StreamShardIterator caughtUp() {
+        return sinceMillis > 0
+                ? this
+                : new StreamShardIterator(stream, place, numbers, EXACT, issuedAtMillis);
+    }
+
+    /**
      * Returns this iterator with the end of its shard, which has been closed and has a successor.
      */
     StreamShardIterator endingAt(long untilLsn) {

@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.AttributeValue;
@@ -75,6 +76,7 @@ class SystemItemsTest {
                         begun,
                         open,
                         open.withStreamEnded(),
+                        open.withStreamsOfDeleted(FeatureLevel.STREAM_ENDS),
                         ended,
                         rolledOver,
                         rolledOver.withStreams(List.of(later)))) {

@@ -154,6 +154,7 @@ class ParkedReadsTest extends ServingFixture {
     void aWaitEndsWithTheReplica() {
         read(lastLsn(), 3_000);
         deliver(B, new Message.DropReplica(1, GROUP));
+        List.copyOf(effects.logFlushes).forEach(Runnable::run);
         shard.flush(0);
         assertThat(answers()).containsExactly(new PartitionResponse.NotHere());
     }

@@ -61,6 +61,14 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
     public void enable() {}
 
     @Override
+    public long durableLsn(GroupId group) {
+        return 11;
+    }
+
+    @Override
+    public void reportLostEnds(int groups) {}
+
+    @Override
     public List<Gap> gaps(GroupId group, long nowMillis) {
         return gaps;
     }
@@ -106,6 +114,25 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
 
     private void tell(NodeId from, Message message) {
         shard.onMessage(new Envelope(Address.storage(from), Address.storage(A), message), now);
+    }
+
+    @Test
+    void theEndOfTheChangeLogGoesIntoACheckpointOnceItsLevelIsInForce() {
+        effects.featureLevel = FeatureLevel.CHANGE_LOG_ENDS - 1;
+        shard.checkpoint(GROUP, now);
+        run(SECOND);
+        assertThat(keptLsns()).containsExactly(0L);
+
+        effects.featureLevel = FeatureLevel.CHANGE_LOG_ENDS;
+        run(SECOND);
+        assertThat(keptLsns()).containsExactly(0L, 11L);
+    }
+
+    private List<Long> keptLsns() {
+        return effects.logged.stream()
+                .filter(ReplicaRecord.Hosted.class::isInstance)
+                .map(record -> ((ReplicaRecord.Hosted) record).keptLsn())
+                .toList();
     }
 
     /** Lets time pass while these nodes are up and answer. */

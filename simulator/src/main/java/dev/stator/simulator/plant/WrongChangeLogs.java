@@ -1,0 +1,66 @@
+package dev.stator.simulator.plant;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message.PartitionAnswer;
+import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.PartitionRequest.ReadChanges;
+import dev.stator.core.wire.PartitionResponse.ChangesRead;
+import dev.stator.core.wire.StreamBounds;
+import dev.stator.replication.GroupId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Change logs that know nothing, and take that for "nothing is missing". */
+final class WrongChangeLogs {
+    private WrongChangeLogs() {}
+
+    /** Checkpoints do not say how far the change log reaches. */
+    static final class TrustsShortLog implements ShardPlant {
+        @Override
+        public byte[] written(GroupId group, byte[] record) {
+            return ReplicaRecordCodec.decode(record) instanceof ReplicaRecord.Hosted hosted
+                    ? ReplicaRecordCodec.encode(
+                            new ReplicaRecord.Hosted(hosted.descriptor(), hosted.state()))
+                    : record;
+        }
+    }
+
+    /** A page that vouches for nothing reads to the end of its closed shard. */
+    static final class EndsUnknownShard implements ShardPlant {
+        private record Call(Address router, long id) {}
+
+        /** Never iterated. */
+        private final Map<Call, ReadChanges> reads = new HashMap<>();
+
+        @Override
+        public Optional<Envelope> arriving(Envelope envelope) {
+            if (envelope.message() instanceof PartitionCall call
+                    && call.request() instanceof ReadChanges read
+                    && read.ofAnyNode()
+                    && read.untilLsn() != StreamBounds.OPEN) {
+                reads.put(new Call(envelope.from(), call.callId()), read);
+            }
+            return Optional.of(envelope);
+        }
+
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            if (!(envelope.message() instanceof PartitionAnswer(long id, ChangesRead page))) {
+                return envelope;
+            }
+            ReadChanges read = reads.remove(new Call(envelope.to(), id));
+            return read == null || !page.equals(new ChangesRead(List.of(), read.afterLsn(), 0))
+                    ? envelope
+                    : new Envelope(
+                            envelope.from(),
+                            envelope.to(),
+                            new PartitionAnswer(
+                                    id, new ChangesRead(List.of(), read.untilLsn(), 0)));
+        }
+    }
+}
