@@ -9,6 +9,7 @@ import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -160,6 +161,11 @@ public final class ShardReader {
                     } else if (lsn == Cursor.END) {
                         findLatest(found -> ended.accept(Math.max(found, afterLsn + 1)), failed);
                     } else {
+                        Invariants.check(
+                                lsn >= afterLsn,
+                                "a read skips only entries ahead, and counts them",
+                                afterLsn,
+                                lsn);
                         then.accept(new Page(List.of(), lsn, lsn - afterLsn, 0));
                     }
                 },
@@ -177,6 +183,16 @@ public final class ShardReader {
                                         ? page.toLsn()
                                         : lsnOf(page.records().getFirst()) - 1),
                 failed);
+    }
+
+    private static void checkWithin(List<StreamRecord> records, long afterLsn, long toLsn) {
+        Invariants.check(
+                records.isEmpty()
+                        || (lsnOf(records.getFirst()) > afterLsn
+                                && lsnOf(records.getLast()) <= toLsn),
+                "a page has the records between its position and the next one",
+                afterLsn,
+                toLsn);
     }
 
     /** Finds the position after the newest record. */
@@ -219,6 +235,7 @@ public final class ShardReader {
                     Optional<String> next = page.nextShardIterator();
                     iterator = next.orElse(iterator);
                     long toLsn = next.map(StreamPositions::ofIterator).orElse(Cursor.END);
+                    checkWithin(page.records(), read.afterLsn(), toLsn);
                     if (toLsn >= endLsn) {
                         List<StreamRecord> own =
                                 page.records().stream()

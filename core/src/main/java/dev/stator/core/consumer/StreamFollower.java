@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.DescribeStreamResponse;
 import dev.stator.core.operations.api.StreamDescription;
 import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -220,7 +221,14 @@ public final class StreamFollower {
         passUnlisted(lineage);
         lineage.next(cursors).forEach(start -> cursors.put(start.shardId(), start));
         Set<String> ancestors = lineage.ancestorsOf(cursors.keySet());
-        cursors.keySet().removeAll(ancestors);
+        for (String id : ancestors) {
+            Cursor replaced = cursors.remove(id);
+            Invariants.check(
+                    replaced == null || replaced.isAtEnd(),
+                    "children take the place of a shard only at its end",
+                    id,
+                    String.valueOf(replaced));
+        }
         readers.keySet().retainAll(cursors.keySet());
         for (Cursor cursor : cursors()) {
             String id = cursor.shardId();

@@ -279,6 +279,21 @@ class TriggerLifecycleTest extends TriggerFixture {
     }
 
     @Test
+    void aMappingThatIsCreatedDisabledCountsWhatIsTrimmedBeforeItIsEnabled() {
+        settings.isEnabled = false;
+        begin(1);
+        put(5);
+        cluster.streams.trim();
+        settings.isEnabled = true;
+        update(ID, State.ENABLING);
+        put(1);
+        pass(2);
+
+        assertThat(received()).containsExactly(6);
+        assertThat(stored().progress().trimmed()).isEqualTo(5);
+    }
+
+    @Test
     void shardsThatHaveLeftTheStreamAreReadWhileTheirRecordsAreThere() {
         begin(1).isAlive = false;
         expireShards(3);
