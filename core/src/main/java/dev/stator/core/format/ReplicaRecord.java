@@ -21,9 +21,9 @@ public sealed interface ReplicaRecord {
     /**
      * The replica exists, and this is all that is known of it; earlier records are void.
      *
-     * @param keptLsn the node's change log durably reaches this LSN, and the replica's log begins
-     *     above it. A change log that ends earlier has lost entries. Zero if it has none of the
-     *     group, and below feature level 11
+     * @param keptLsn the node's change log must reach this LSN, and the replica's log begins above
+     *     it. A change log that ends earlier has lost entries. Zero if it has none of the group,
+     *     and below feature level 11
      */
     record Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state, long keptLsn)
             implements ReplicaRecord {

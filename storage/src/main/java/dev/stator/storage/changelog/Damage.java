@@ -88,7 +88,7 @@ final class Damage {
     }
 
     /** Looks for files that were shortened or removed. With many files, they take turns. */
-    void checkSizes() throws IOException {
+    void checkSizes() {
         List<ChangeFile> all = all();
         for (int left = Math.min(all.size(), SIZES_MAX); left > 0; left--) {
             nextSize = (nextSize + 1) % all.size();
@@ -99,10 +99,13 @@ final class Damage {
     /**
      * Returns whether a file is shorter than it was written, and notes the blocks that it lacks.
      */
-    boolean isShortened(ChangeFile file) throws IOException {
+    boolean isShortened(ChangeFile file) {
         long size;
         try (DiskFile opened = open(file)) {
             size = opened == null ? file.sizeBytes() : opened.size();
+        } catch (IOException _) {
+            return false; // As without a free file descriptor. It is no evidence of a loss, and
+                          // stops no write.
         }
         boolean isNew = false;
         for (int i = 0; size < file.sizeBytes() && i < file.index().size(); i++) {

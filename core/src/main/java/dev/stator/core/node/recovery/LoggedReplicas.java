@@ -167,7 +167,7 @@ public final class LoggedReplicas {
      * @return whether the change log lacked anything
      */
     public boolean completeChanges(Map<Long, StorePosition> positions) {
-        boolean lacked = markLostEnds();
+        boolean lacked = markLostEnds(positions);
         for (Logged known : replicas.values()) {
             GroupId group = known.descriptor.group();
             StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
@@ -177,19 +177,24 @@ public final class LoggedReplicas {
     }
 
     /** Makes a gap of the entries that the change log had at a checkpoint, and has no more. */
-    private boolean markLostEnds() {
+    private boolean markLostEnds(Map<Long, StorePosition> positions) {
+        boolean lacked = false;
         int groups = 0;
         for (Logged known : replicas.values()) {
             GroupId group = known.descriptor.group();
             if (known.keptLsn > ends.keptLsns().getOrDefault(group.value(), 0L)) {
                 port.logBegins(group, known.keptLsn);
-                groups++;
+                lacked = true;
+                // A replica without items may have cut its log before the change log was synced.
+                long appliedLsn =
+                        positions.getOrDefault(group.value(), StorePosition.NONE).appliedLsn();
+                groups += appliedLsn >= known.durable.baseLsn() ? 1 : 0;
             }
         }
         if (groups > 0) {
             port.healing().reportLostEnds(groups);
         }
-        return groups > 0;
+        return lacked;
     }
 
     private boolean completeChanges(GroupId group, RecoveredReplica log, StorePosition position) {

@@ -361,8 +361,12 @@ public final class HostedReplica
     }
 
     private long noteKept(long baseLsn) {
-        keptLsn = storage.changes().keptUpTo(baseLsn);
+        keptLsn = keptUpTo(baseLsn);
         return keptLsn;
+    }
+
+    private long keptUpTo(long baseLsn) {
+        return storage.changes().keptUpTo(baseLsn, partition().committedLsn());
     }
 
     /** Takes what the WAL's last checkpoint says of the change log. */
@@ -372,7 +376,7 @@ public final class HostedReplica
 
     /** Asks for a checkpoint if the last one could not say how far the change log reaches. */
     public void recordChangeLogEnd() {
-        if (keptLsn == 0 && !stopped && storage.changes().keptUpTo(group.baseLsn()) > 0) {
+        if (keptLsn == 0 && !stopped && keptUpTo(group.baseLsn()) > 0) {
             shard.checkpoints().want(this, shard.nowNanos());
         }
     }

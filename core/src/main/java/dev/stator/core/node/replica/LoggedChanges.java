@@ -46,17 +46,22 @@ public final class LoggedChanges {
         return givenLsn > 0;
     }
 
-    /** Returns how far the change log reaches below the base of the replica's log. */
-    long keptUpTo(long baseLsn) {
+    /**
+     * Returns how far the change log must reach below the base of the replica's log. A replica
+     * without items cuts its log before its last record is synced, so that counts too.
+     *
+     * @param takenLsn the last entry that was applied. A base above it begins a log replica
+     */
+    long keptUpTo(long baseLsn, long takenLsn) {
         long durableLsn = port.healing().durableLsn(group);
         Invariants.check(
-                owedLsn > baseLsn || owedLsn <= durableLsn,
+                baseLsn > takenLsn || owedLsn > baseLsn || owedLsn <= durableLsn,
                 "a log is cut only below the records that the change log has synced",
                 owedLsn,
                 durableLsn);
         return port.featureLevel() < FeatureLevel.CHANGE_LOG_ENDS
                 ? 0
-                : Math.min(durableLsn, baseLsn);
+                : Math.max(Math.min(durableLsn, baseLsn), givenLsn <= baseLsn ? givenLsn : 0);
     }
 
     /**
