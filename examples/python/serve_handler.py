@@ -119,14 +119,21 @@ class Worker:
         self.process.join()
         self.pipe.close()
 
+    def revive(self) -> bool:
+        """Replaces a process that has ended. Returns whether there is one with the handler."""
+        if self.process.is_alive():
+            return True
+        self.stop()
+        self.start()
+        if self.await_import():
+            return True
+        self.stop()
+        return False
+
     def call(self, event: bytes) -> Answer | None:
         """Returns None if the handler cannot be imported, and so has not started."""
-        if not self.process.is_alive():
-            self.stop()
-            self.start()
-            if not self.await_import():
-                self.stop()
-                return None
+        if not self.revive():
+            return None
         try:
             self.pipe.send_bytes(event)
             if self.pipe.poll(self.options.timeout):
@@ -145,6 +152,18 @@ class Server(ThreadingHTTPServer):
     request_queue_size = 128
     idle: queue.SimpleQueue[Worker]
     login: str
+
+    def take_back(self, worker: Worker) -> None:
+        """A worker that has ended is replaced first, so that a slow import takes nothing from a call's time."""
+
+        def put() -> None:
+            worker.revive()
+            self.idle.put(worker)
+
+        if worker.process.is_alive():
+            put()
+        else:
+            threading.Thread(target=put, daemon=True).start()
 
 
 class Call(BaseHTTPRequestHandler):
@@ -170,7 +189,7 @@ class Call(BaseHTTPRequestHandler):
         try:
             answer = worker.call(event)
         finally:
-            self.server.idle.put(worker)
+            self.server.take_back(worker)
         if answer is None:
             return self.send_error(503, "The handler cannot be imported")
         self.send_response(200)

@@ -12,11 +12,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -116,7 +118,12 @@ class HandlerServerTest {
             assertThat(Receiver.JSON.readTree(failed.body()).get("errorType").asString())
                     .isEqualTo(type);
 
-            HttpResponse<String> next = call(url, LOGIN, "{}").join();
+            HttpResponse<String> next =
+                    Awaitility.await("the worker is replaced")
+                            .atMost(Duration.ofSeconds(90))
+                            .until(
+                                    () -> call(url, LOGIN, "{}").join(),
+                                    answer -> answer.statusCode() != 429);
             assertThat(next.headers().firstValue("X-Amz-Function-Error")).isEmpty();
             assertThat(next.body().replace('"', '`'))
                     .isEqualTo(
