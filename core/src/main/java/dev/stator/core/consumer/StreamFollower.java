@@ -221,14 +221,7 @@ public final class StreamFollower {
         passUnlisted(lineage);
         lineage.next(cursors).forEach(start -> cursors.put(start.shardId(), start));
         Set<String> ancestors = lineage.ancestorsOf(cursors.keySet());
-        for (String id : ancestors) {
-            Cursor replaced = cursors.remove(id);
-            Invariants.check(
-                    replaced == null || replaced.isAtEnd(),
-                    "children take the place of a shard only at its end",
-                    id,
-                    String.valueOf(replaced));
-        }
+        ancestors.forEach(id -> replace(id, lineage));
         readers.keySet().retainAll(cursors.keySet());
         for (Cursor cursor : cursors()) {
             String id = cursor.shardId();
@@ -244,6 +237,11 @@ public final class StreamFollower {
         }
         sink.listed();
         if (isDisabled && cursors.values().stream().allMatch(Cursor::isAtEnd)) {
+            Invariants.check(
+                    lineage.next(cursors).isEmpty(),
+                    "a stream ends only when no shard is left to read",
+                    source.streamArn(),
+                    cursors.keySet());
             close();
             sink.ended();
             return;
@@ -293,6 +291,15 @@ public final class StreamFollower {
                     || unlisted.stream().allMatch(Cursor::isAtEnd)) {
                 sink.lost(id, 1);
             }
+        }
+    }
+
+    /** A shard is listed again with a rest, after its children, if a wrong clock has hidden it. */
+    private void replace(String ancestor, Lineage lineage) {
+        Cursor cursor = cursors.remove(ancestor);
+        if (cursor != null && !cursor.isAtEnd()) {
+            long endLsn = lineage.successorOf(ancestor).map(Cursor::lowestLsn).orElse(0L);
+            sink.lost(ancestor, Math.max(1, endLsn - cursor.lowestLsn()));
         }
     }
 

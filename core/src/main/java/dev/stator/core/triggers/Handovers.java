@@ -115,6 +115,9 @@ final class Handovers {
     }
 
     private void welcome(List<String> others, List<String> movable) {
+        if (!leases.exists(leases.id())) {
+            return; // The last round has failed, and says nothing of the others.
+        }
         seenSinceNanos.keySet().removeIf(process -> !leases.exists(process));
         welcomed.retainAll(seenSinceNanos.keySet());
         for (String process : others) {

@@ -152,12 +152,14 @@ final class Lane {
         checkedLsn = doneLsn;
     }
 
-    /** Returns what the next holder must know so that neither retries nor bisection start anew. */
+    /**
+     * Returns what the next holder must know so that no retries, bisection or window start anew.
+     */
     Optional<Retry> retryAs(int lanes, int index) {
-        boolean matters = !retryEnds.isEmpty() && (attempts > 0 || settings.bisects());
-        return matters
-                ? Optional.of(new Retry(shard.id(), lanes, index, attempts, List.copyOf(retryEnds)))
-                : Optional.empty();
+        return retryEnds.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Retry(shard.id(), lanes, index, attempts, List.copyOf(retryEnds)));
     }
 
     void resume(Retry retry) {
@@ -184,6 +186,10 @@ final class Lane {
                 && readLsn < shard.untilLsn()
                 && queue.size() < 2 * targetRecords()
                 && queuedBytes < EVENT_BYTES_MAX;
+    }
+
+    long owedLsn() {
+        return owedLsn;
     }
 
     /** Notes a record of a page, before it is filtered or queued. */

@@ -60,6 +60,9 @@ final class ShardDelivery {
     /** The lanes find trimmed records one after the other. Up to here they are counted. */
     private long countedLsn;
 
+    /** The highest position of a record that a page has brought. */
+    private long seenLsn;
+
     private boolean hasMore;
     private long recordBytes = RECORD_FRAME_BYTES;
     private boolean isReading;
@@ -253,17 +256,16 @@ final class ShardDelivery {
         List<Lane> taking = lanes.stream().filter(lane -> lane.takesPage(afterLsn)).toList();
         long toLsn = Math.min(page.toLsn(), untilLsn);
         long trimmedLsn = afterLsn + page.trimmed();
-        if (page.trimmed() > 0
-                && trimmedLsn > countedLsn
-                && taking.stream().anyMatch(lane -> lane.readLsn() < trimmedLsn)) {
-            delivery.trimmed(id(), trimmedLsn - Math.max(countedLsn, cursor.lowestLsn()));
-            countedLsn = trimmedLsn;
+        if (page.trimmed() > 0 && taking.stream().anyMatch(lane -> lane.readLsn() < trimmedLsn)) {
+            countUpTo(trimmedLsn);
         }
         if (page.trimmed() > 0) {
             taking.forEach(lane -> lane.accountFor(page.toLsn()));
         }
+        taking.forEach(lane -> countVanished(lane, page));
         for (StreamRecord record : page.records()) {
             long lsn = ShardReader.lsnOf(record);
+            seenLsn = Math.max(seenLsn, lsn);
             Lane lane = laneOf(record);
             if (lsn > toLsn || lsn <= lane.readLsn() || !taking.contains(lane)) {
                 continue;
@@ -284,6 +286,34 @@ final class ShardDelivery {
         }
         for (Lane lane : taking) {
             lane.readTo(toLsn);
+        }
+    }
+
+    private void countUpTo(long lsn) {
+        if (lsn > countedLsn) {
+            delivery.trimmed(id(), lsn - Math.max(countedLsn, cursor.lowestLsn()));
+            countedLsn = lsn;
+        }
+    }
+
+    /**
+     * Below feature level 11, a node may answer that nothing is missing where a record was seen.
+     */
+    private void countVanished(Lane lane, Page page) {
+        long owedLsn = lane.owedLsn();
+        if (owedLsn == Cursor.END) {
+            return;
+        }
+        long goneLsn =
+                page.records().stream()
+                        .mapToLong(ShardReader::lsnOf)
+                        .filter(lsn -> lsn >= owedLsn)
+                        .map(lsn -> lsn - 1)
+                        .findFirst()
+                        .orElse(page.toLsn());
+        if (goneLsn >= owedLsn) {
+            countUpTo(goneLsn == Cursor.END ? seenLsn : goneLsn);
+            lane.accountFor(goneLsn);
         }
     }
 

@@ -25,6 +25,7 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<String> opened = new ArrayList<>();
     private final List<Long> losses = new ArrayList<>();
+    private List<Shard> listed = List.of(shard(1, 301), shard(2, 501));
 
     private static String id(long openedAt, long group) {
         return StreamPositions.shardId(new StreamShardName(openedAt, group));
@@ -55,6 +56,33 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
         assertThat(losses).containsExactly(400L);
     }
 
+    @Test
+    void theRestOfAShardThatIsListedAgainAfterItsChildIsCounted() {
+        listed =
+                List.of(
+                        new Shard(
+                                id(1, 1),
+                                Optional.empty(),
+                                "1%020d".formatted(1),
+                                Optional.empty()),
+                        new Shard(
+                                id(2, 1),
+                                Optional.of(id(1, 1)),
+                                "1%020d".formatted(301),
+                                Optional.empty()),
+                        new Shard(
+                                id(2, 2),
+                                Optional.of(id(1, 1)),
+                                "1%020d".formatted(301),
+                                Optional.empty()));
+        List<Cursor> saved = List.of(Cursor.at(id(1, 1), 100), Cursor.at(id(2, 2), 400));
+        new StreamFollower(this, this, saved, false).start();
+        runTasks();
+
+        assertThat(losses).containsExactly(200L);
+        assertThat(opened).containsExactly(id(2, 1), id(2, 2));
+    }
+
     private void runTasks() {
         for (int i = 0; i < 100 && !tasks.isEmpty(); i++) {
             tasks.remove().run();
@@ -70,7 +98,7 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
                         new StreamDescription.Settings(
                                 StreamDescription.Status.ENABLED, StreamViewType.KEYS_ONLY, 0),
                         List.of(),
-                        List.of(shard(1, 301), shard(2, 501)),
+                        listed,
                         Optional.empty());
         tasks.add(() -> answered.accept(new DescribeStreamResponse(stream)));
     }

@@ -2,6 +2,7 @@ package dev.stator.core.operations;
 
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
@@ -41,6 +42,9 @@ final class FakeStreams {
 
     /** Of the last read of a shard. */
     boolean waitsForSilentNodes;
+
+    /** Whether nodes say that nothing is missing, as they may below feature level 11. */
+    boolean hidesLosses;
 
     /** The table is new, or was changed. */
     void defined(TableDescriptor table, List<LonePartition> its) {
@@ -189,7 +193,14 @@ final class FakeStreams {
         if (partition == null) {
             throw new AssertionError("no partition " + of);
         }
-        return (ToReadChanges) partition.call(request);
+        ToReadChanges answer = (ToReadChanges) partition.call(request);
+        return hidesLosses && answer instanceof PartitionResponse.ChangesRead page
+                ? new PartitionResponse.ChangesRead(
+                        page.changes(),
+                        Math.max(page.readToLsn(), page.missingToLsn()),
+                        0,
+                        page.withheldBytes())
+                : answer;
     }
 
     /** Later changes are so much younger. */

@@ -294,6 +294,22 @@ class TriggerLifecycleTest extends TriggerFixture {
     }
 
     @Test
+    void recordsThatHaveFailedAndThenVanishWithoutAWordAreCounted() {
+        function = _ -> FAILURE;
+        begin(1);
+        put(3);
+        pass(3);
+        cluster.streams.hidesLosses = true;
+        cluster.streams.trim();
+        function = _ -> SUCCESS;
+        put(1);
+        pass(10);
+
+        assertThat(received()).endsWith(4);
+        assertThat(stored().progress().trimmed()).isEqualTo(3);
+    }
+
+    @Test
     void shardsThatHaveLeftTheStreamAreReadWhileTheirRecordsAreThere() {
         begin(1).isAlive = false;
         expireShards(3);

@@ -189,7 +189,9 @@ public final class RegionLinks implements AutoCloseable {
                     loop.ask(
                             () ->
                                     new ReplicationReport(
-                                            region, running.status(), running.heldBytes()),
+                                            region,
+                                            loop.isStopped() ? List.of() : running.status(),
+                                            running.heldBytes()),
                             report);
         }
         return report;

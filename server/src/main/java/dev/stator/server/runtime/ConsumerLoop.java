@@ -111,6 +111,13 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
         return conditions;
     }
 
+    /**
+     * Returns whether the consumer is stopped, so that its state is outdated. The loop calls it.
+     */
+    public boolean isStopped() {
+        return isStopping;
+    }
+
     /** Asks the loop from another thread, and returns the previous answer if it is busy or gone. */
     public <T> T ask(Supplier<T> question, T previous) {
         try {

@@ -149,7 +149,7 @@ public final class Triggers implements AutoCloseable {
                     loop.ask(
                             () ->
                                     new TriggerReport(
-                                            parts.consumer.status(),
+                                            loop.isStopped() ? List.of() : parts.consumer.status(),
                                             parts.consumer.heldBytes()
                                                     + parts.consumer.callBytes()),
                             report);
