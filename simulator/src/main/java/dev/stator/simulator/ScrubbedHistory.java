@@ -91,8 +91,9 @@ final class ScrubbedHistory {
     void healWrongRow(List<ReplicaDescriptor> groups) {
         SplittableRandom random = simulation.split();
         List<ReplicaDescriptor> whole = groups.stream().filter(this::hasThreeCopies).toList();
-        if (!whole.isEmpty()) {
-            ReplicaDescriptor group = whole.get(random.nextInt(whole.size()));
+        int first = whole.isEmpty() ? 0 : random.nextInt(whole.size());
+        for (int i = 0; i < whole.size() && wrong == null; i++) { // A group may have too few rows.
+            ReplicaDescriptor group = whole.get((first + i) % whole.size());
             List<SimulatedNode> followers =
                     nodesOf(group)
                             .filter(node -> !node.replica(group.group()).orElseThrow().leads())

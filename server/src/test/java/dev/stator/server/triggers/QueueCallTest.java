@@ -17,8 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class QueueCallTest {
     private static final String ARN = "arn:aws:sqs:ap-south-1:000000000000:failed";
-    private static final String QUEUES =
-            "queues: [{arn: '%s', url: 'http://127.0.0.1:%d', accounts: [%s], accessKeyId: k, secretAccessKey: s}]";
 
     @ParameterizedTest
     @CsvSource(
@@ -48,7 +46,9 @@ class QueueCallTest {
                     }
                 });
         server.start();
-        String file = QUEUES.formatted(ARN, server.getAddress().getPort(), Mappings.ACCOUNT);
+        String file =
+                "queues: [{arn: '%s', url: 'http://127.0.0.1:%d', accounts: [%s], accessKeyId: k, secretAccessKey: s}]"
+                        .formatted(ARN, server.getAddress().getPort(), Mappings.ACCOUNT);
         Settings settings =
                 ConfigFile.parse(file, Path.of("stator.yaml")).embedded(Settings.NONE).settings();
         var queue = new FunctionCatalog(settings).queue(Mappings.ACCOUNT, ARN).orElseThrow();
