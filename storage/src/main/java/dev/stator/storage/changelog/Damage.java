@@ -104,8 +104,8 @@ final class Damage {
         try (DiskFile opened = open(file)) {
             size = opened == null ? file.sizeBytes() : opened.size();
         } catch (IOException _) {
-            return false; // As without a free file descriptor. It is no evidence of a loss, and
-                          // stops no write.
+            // Such as the lack of a file descriptor, which is no evidence of a loss.
+            return false;
         }
         boolean isNew = false;
         for (int i = 0; size < file.sizeBytes() && i < file.index().size(); i++) {
