@@ -15,6 +15,7 @@ import logging
 import multiprocessing
 import os
 import queue
+import select
 import signal
 import sys
 import threading
@@ -153,6 +154,13 @@ class Server(ThreadingHTTPServer):
     idle: queue.SimpleQueue[Worker]
     login: str
 
+    def serve_waiting(self) -> None:
+        """Takes the connections that wait. Closing would reset them, which looks like a failed call."""
+        for _ in range(self.request_queue_size):
+            if not select.select([self.socket], [], [], 0)[0]:
+                return
+            self.handle_request()
+
     def take_back(self, worker: Worker) -> None:
         """A worker that has ended is replaced first, so that a slow import takes nothing from a call's time."""
 
@@ -240,6 +248,7 @@ def main() -> None:
             signal.signal(stop, lambda *_: threading.Thread(target=server.shutdown).start())
         print(f"serving {options.handler} on port {server.server_port}", flush=True)
         server.serve_forever()
+        server.serve_waiting()
     finally:
         server.server_close()
         for worker in workers:

@@ -399,7 +399,9 @@ public final class ClientConnection implements AutoCloseable {
                 hasConnected = false;
                 throw new ProxyException("the proxy answered with status " + head.status().code());
             }
-            if (HttpUtil.getContentLength(head, 0L) > answerBytesMax) {
+            // The status of a refusal counts even if its body is too long.
+            if (head.status().codeClass() == HttpStatusClass.SUCCESS
+                    && HttpUtil.getContentLength(head, 0L) > answerBytesMax) {
                 throw new TooLongException(answerBytesMax);
             }
             Body body = new Body();

@@ -70,7 +70,7 @@ record TriggerReport(List<MappingStatus> mappings, long heldBytes) {
                         condition(
                                 AlarmKind.TRIGGER_RECORDS_TRIMMED,
                                 status,
-                                "records that were trimmed before their delivery: up to "
+                                "records that were trimmed before their delivery: an estimated "
                                         + status.trimmed()));
             }
         }

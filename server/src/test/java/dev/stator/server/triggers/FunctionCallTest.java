@@ -100,6 +100,13 @@ class FunctionCallTest {
     }
 
     @Test
+    void aRefusalWithABodyThatIsTooLongUsesNoRetry() {
+        answer("HTTP/1.1 503 Down\r\nContent-Length: 200\r\n\r\n" + "x".repeat(200));
+
+        assertThat(call()).isInstanceOf(Invocation.NotStarted.class);
+    }
+
+    @Test
     void aRefusalWithABrokenBodyUsesNoRetry() {
         answer("HTTP/1.1 503 Down\r\nContent-Length: 9\r\n\r\nhalf");
 
