@@ -221,13 +221,15 @@ class StreamShardLineageTest {
     void onlyWhoBeginsWithTheOldestRecordsOfAStreamDoesWithoutSilentNodes() {
         String arn = create(1);
         put();
+        cluster.streams.trim();
+        put();
         put();
         put();
         rollOver();
         List<Shard> shards = shards(arn);
 
         GetRecordsResponse first = page(beginningOf(arn, shards.getFirst()));
-        assertThat(cluster.streams.waitsForSilentNodes).isFalse();
+        assertThat(cluster.streams.waitsForSilentNodes).as("where the first are gone").isFalse();
         page(first.nextShardIterator().orElseThrow());
         assertThat(cluster.streams.waitsForSilentNodes).as("after a record").isTrue();
         page(beginningOf(arn, shards.getLast()));

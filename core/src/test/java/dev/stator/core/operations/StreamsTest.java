@@ -362,14 +362,16 @@ class StreamsTest {
         cluster.streams.trim();
         put("a", "2");
 
-        GetRecordsResponse left = read(oldest, 1_000);
+        GetRecordsResponse left = read(iterator(arn, ShardIteratorType.TRIM_HORIZON), 1_000);
 
         assertThat(left.records())
                 .extracting(record -> record.change().images().keys())
                 .containsExactly(TestItems.item("a", "2"));
         assertThat(read(left.nextShardIterator().orElseThrow(), 1_000).records()).isEmpty();
-        assertThat(cluster.refuse(new GetRecordsRequest(exact, 1)))
-                .isInstanceOf(ApiError.TrimmedDataAccess.class);
+        assertThat(List.of(exact, oldest))
+                .as("iterators from before the loss")
+                .map(iterator -> cluster.refuse(new GetRecordsRequest(iterator, 1)))
+                .hasOnlyElementsOfType(ApiError.TrimmedDataAccess.class);
     }
 
     @Test
@@ -398,6 +400,8 @@ class StreamsTest {
     @Test
     void whoHasCaughtUpWithoutARecordIsToldOfRecordsThatWereLostSince() {
         String arn = create(StreamViewType.KEYS_ONLY);
+        put("a", "0");
+        cluster.streams.trim();
         String iterator = iterator(arn, ShardIteratorType.TRIM_HORIZON);
         for (int polls = 0; polls < 2; polls++) {
             iterator = read(iterator, 1).nextShardIterator().orElseThrow();

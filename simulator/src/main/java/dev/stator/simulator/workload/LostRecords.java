@@ -116,7 +116,7 @@ public final class LostRecords {
                         .latestStreamArn()
                         .orElseThrow();
         map(table, false);
-        SortedMap<String, Optional<String>> early = iterators(arn);
+        SortedMap<String, Optional<String>> early = iterators(arn, ShardIteratorType.TRIM_HORIZON);
         write();
         await(isHealthy, "the replicas do not catch up");
         boolean deletes = random.nextInt(4) != 0;
@@ -131,7 +131,8 @@ public final class LostRecords {
         }
         boolean mayLose = lose();
         map(table, true);
-        iterators(arn).forEach((shard, late) -> read(early.getOrDefault(shard, late)));
+        iterators(arn, ShardIteratorType.AT_SEQUENCE_NUMBER)
+                .forEach((shard, late) -> read(early.getOrDefault(shard, late)));
         if (read < written && !(mayLose && isReaderTold)) {
             checker.violated(
                     "a reader gets %d of %d records, %s"
@@ -272,7 +273,7 @@ public final class LostRecords {
     }
 
     /** Returns an iterator at the start of each shard, unless its first records are gone. */
-    private SortedMap<String, Optional<String>> iterators(String arn) {
+    private SortedMap<String, Optional<String>> iterators(String arn, ShardIteratorType type) {
         SortedMap<String, Optional<String>> iterators = new TreeMap<>();
         ApiRequest list =
                 new DescribeStreamRequest(
@@ -286,8 +287,9 @@ public final class LostRecords {
                     new GetShardIteratorRequest(
                             arn,
                             shard.shardId(),
-                            ShardIteratorType.AT_SEQUENCE_NUMBER,
-                            Optional.of(shard.startingSequenceNumber()),
+                            type,
+                            Optional.of(shard.startingSequenceNumber())
+                                    .filter(_ -> type == ShardIteratorType.AT_SEQUENCE_NUMBER),
                             OptionalLong.empty());
             iterators.put(
                     shard.shardId(),

@@ -7,6 +7,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.context.ShardReadRules;
+import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
@@ -33,6 +34,9 @@ public final class GetShardIteratorOperation {
 
     private static final PageBounds ONE_CHANGE = new PageBounds(1, 1);
 
+    /** Pages without a record, after which TRIM_HORIZON stops looking for the first one. */
+    private static final int HORIZON_READS_MAX = 4;
+
     private final GetShardIteratorRequest request;
     private final OperationContext context;
     private final StreamName name;
@@ -49,7 +53,7 @@ public final class GetShardIteratorOperation {
             StreamShard shard,
             PartitionDescriptor partition,
             SequenceNumbers numbers,
-            ShardReadRules rules) {}
+            UnknownRest unknownRest) {}
 
     public static void start(GetShardIteratorRequest request, OperationContext context) {
         GetShardIteratorOperation operation = new GetShardIteratorOperation(request, context);
@@ -117,18 +121,41 @@ public final class GetShardIteratorOperation {
                         shard,
                         found.stream().find(shard.name().groupId()).orElseThrow().partition(),
                         found.numbersOf(shard),
-                        new ShardReadRules(true, found.unknownRest()));
+                        found.unknownRest());
         long since = shard.sinceLsn();
         switch (request.shardIteratorType()) {
-            case TRIM_HORIZON ->
-                    answer(
-                            target,
-                            since,
-                            shard.parent().isEmpty() ? 0 : StreamShardIterator.SUCCESSOR);
+            case TRIM_HORIZON -> findHorizon(target, since, HORIZON_READS_MAX);
             case AT_TIMESTAMP -> answer(target, since, request.timestampMillis().orElseThrow());
             case AT_SEQUENCE_NUMBER, AFTER_SEQUENCE_NUMBER -> findNumber(target);
             case LATEST -> findEnd(target, lsn -> answer(target, lsn, StreamShardIterator.EXACT));
         }
+    }
+
+    /**
+     * Looks whether the shard still has its first record. If so, or if it has had none, the reader
+     * is told of any later loss. Otherwise it begins with the oldest record that is left when it
+     * reads.
+     */
+    private void findHorizon(Target target, long afterLsn, int readsLeft) {
+        StreamShard shard = target.shard();
+        long lenient = shard.parent().isEmpty() ? 0 : StreamShardIterator.SUCCESSOR;
+        if (afterLsn >= shard.untilLsn() || readsLeft == 0) {
+            answer(target, shard.sinceLsn(), readsLeft == 0 ? lenient : StreamShardIterator.EXACT);
+            return;
+        }
+        read(
+                target,
+                new ReadChanges(afterLsn, shard.untilLsn(), ONE_CHANGE, false),
+                false,
+                response -> {
+                    if (!(response instanceof ChangesRead page) || page.missingToLsn() > afterLsn) {
+                        answer(target, shard.sinceLsn(), lenient);
+                    } else if (page.isEmpty() && page.readToLsn() > afterLsn) {
+                        findHorizon(target, page.readToLsn(), readsLeft - 1);
+                    } else {
+                        answer(target, shard.sinceLsn(), StreamShardIterator.EXACT);
+                    }
+                });
     }
 
     /**
@@ -152,6 +179,7 @@ public final class GetShardIteratorOperation {
         read(
                 target,
                 new ReadChanges(after, shard.untilLsn(), ONE_CHANGE, false),
+                true,
                 response -> {
                     switch (response) {
                         case ChangesRead page when page.missingToLsn() > after ->
@@ -192,6 +220,7 @@ public final class GetShardIteratorOperation {
         read(
                 target,
                 ReadChanges.OF_END,
+                true,
                 response -> {
                     switch (response) {
                         case ChangesRead page -> then.accept(endIn(target.shard(), page));
@@ -201,11 +230,12 @@ public final class GetShardIteratorOperation {
                 });
     }
 
-    private void read(Target target, ReadChanges read, Consumer<ToReadChanges> then) {
+    private void read(
+            Target target, ReadChanges read, boolean isPatient, Consumer<ToReadChanges> then) {
         context.readStreamShard(
                 target.partition(),
                 read,
-                target.rules(),
+                new ShardReadRules(isPatient, target.unknownRest()),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ToReadChanges response) -> then.accept(response);
