@@ -513,7 +513,11 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                     function.calls.remove(call);
                     upload.release();
                     if (!(invocation instanceof Invocation.NotStarted)) {
-                        function.cleared(function);
+                        if (invocation instanceof Invocation.Unanswered) {
+                            function.unanswered(call, port().nowNanos());
+                        } else {
+                            function.answered();
+                        }
                         memory.noteAnswered(upload.nanos());
                     } else if (upload.isCutOff) {
                         memory.noteCutOff(upload.nanos());

@@ -55,8 +55,14 @@ public interface FunctionPort {
         /** Only where the mapping reports item failures. The identifiers are not checked. */
         record ItemsFailed(List<String> identifiers) implements Invocation {}
 
-        /** The function has failed, or may have started and gave no valid answer. */
+        /** The function has failed, or its answer is not valid. */
         record Failed(String cause) implements Invocation {}
+
+        /**
+         * The function may have started, so this uses up a retry. But the way to it may be at
+         * fault.
+         */
+        record Unanswered(String cause) implements Invocation {}
 
         /** The function has not started, so this uses up no retry. */
         record NotStarted(String cause) implements Invocation {}

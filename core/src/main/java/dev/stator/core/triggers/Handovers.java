@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which functions this process hands to which other one. There are two reasons:
@@ -22,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  *       that cannot run them does not get them again and again.
  * </ul>
  *
- * A function with a stalled call stays, since all its mappings would wait for that call's end.
+ * A function with a stalled call stays, even if it was about to leave, since all its mappings would
+ * wait for that call's end. That does not hold once calls end without answers.
  */
 final class Handovers {
     private static final long FIRST_STAY_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -70,22 +72,26 @@ final class Handovers {
         return Optional.ofNullable(successors.remove(function));
     }
 
-    /** To be called after each round of the leases. */
+    /** To be called after each round of the leases, and may be called between them. */
     void review(SortedMap<String, HeldFunction> functions) {
         SortedMap<String, HeldFunction> held = new TreeMap<>(functions);
         held.keySet().removeIf(name -> !leases.mayInvoke(name));
-        successors.keySet().removeIf(name -> !leases.holds(name));
+        successors.keySet().removeIf(name -> !leases.holds(name) || mustStay(functions.get(name)));
         forgetOldTrouble(held);
         if (port.featureLevel() < FeatureLevel.TRIGGER_HANDOVERS) {
             return; // The successor would not learn the counts of retries.
         }
         held.keySet().removeIf(this::isLeaving);
-        held.values().removeIf(function -> function.hasStalledCall(port.nowNanos()));
+        held.values().removeIf(this::mustStay);
         List<String> others = leases.otherProcesses();
         if (!others.isEmpty()) {
             held.forEach((name, function) -> leaveIfObstructed(name, function, others));
         }
         welcome(others, List.copyOf(held.keySet()));
+    }
+
+    private boolean mustStay(@Nullable HeldFunction function) {
+        return function != null && function.mustStay(port.nowNanos());
     }
 
     private void forgetOldTrouble(SortedMap<String, HeldFunction> held) {

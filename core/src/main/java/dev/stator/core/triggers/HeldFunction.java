@@ -35,8 +35,33 @@ final class HeldFunction {
     /** By what is held up: all calls of the function, or one delivery. */
     private final Map<Object, Obstacle> obstacles = new LinkedHashMap<>();
 
-    HeldFunction(Turns turns) {
+    private final Runnable unanswered;
+
+    /** Whether the last call that may have started has ended without an answer. */
+    private boolean losesAnswers;
+
+    /**
+     * @param unanswered is told of each call that has ended without an answer
+     */
+    HeldFunction(Turns turns, Runnable unanswered) {
         this.turns = turns;
+        this.unanswered = unanswered;
+    }
+
+    /** Returns whether a move would keep mappings waiting for a long call that may yet succeed. */
+    boolean mustStay(long nowNanos) {
+        return hasStalledCall(nowNanos) && !losesAnswers;
+    }
+
+    void answered() {
+        losesAnswers = false;
+        cleared(this);
+    }
+
+    void unanswered(Call call, long nowNanos) {
+        losesAnswers = true;
+        obstructed(this, call.startNanos, nowNanos);
+        unanswered.run();
     }
 
     boolean hasStalledCall(long nowNanos) {
@@ -57,6 +82,7 @@ final class HeldFunction {
     /** What it has met says nothing about the next time that this process holds the lease. */
     void forgetObstacles() {
         obstacles.clear();
+        losesAnswers = false;
     }
 
     boolean isObstructed() {

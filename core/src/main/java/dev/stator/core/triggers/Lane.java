@@ -449,6 +449,8 @@ final class Lane {
             case Invocation.Succeeded() -> delivered(batchLsns.length);
             case Invocation.ItemsFailed(List<String> identifiers) -> itemsFailed(identifiers);
             case Invocation.Failed(String cause) -> failed(0, cause);
+            case Invocation.Unanswered(String cause) ->
+                    failed(0, cause + ", when called" + delivery.fromHere());
             case Invocation.NotStarted(String cause) -> {
                 String problem = "Function cannot be invoked" + delivery.fromHere() + ": " + cause;
                 delivery.failed(problem);

@@ -177,8 +177,7 @@ public final class TriggerConsumer {
                 this::wantedLeases,
                 () -> {
                     isInRound = false;
-                    handovers.review(functions);
-                    assign();
+                    reviewHandovers();
                     if (stopped != null && runs.isEmpty() && leases.id().isEmpty()) {
                         hasStopped = true;
                         stopped.run();
@@ -186,6 +185,14 @@ public final class TriggerConsumer {
                         startRound();
                     }
                 });
+    }
+
+    /**
+     * Also after a call without an answer, so that its retry does not begin here and delay a move.
+     */
+    private void reviewHandovers() {
+        handovers.review(functions);
+        assign();
     }
 
     /** A lease is kept until the function's last call has ended and its cursors are saved. */
@@ -260,7 +267,10 @@ public final class TriggerConsumer {
         HeldFunction function =
                 functions.computeIfAbsent(
                         functionOf(stored.mapping()),
-                        name -> new HeldFunction(new Turns(() -> callsMax(name), context.calls())));
+                        name ->
+                                new HeldFunction(
+                                        new Turns(() -> callsMax(name), context.calls()),
+                                        () -> context.port().after(0, this::reviewHandovers)));
         MappingRun run = new MappingRun(context, stored, leases.id(), function, () -> ended(uuid));
         runs.put(uuid, run);
         run.follow(stored);

@@ -12,6 +12,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.FunctionPort.FailedBatch;
@@ -325,6 +326,14 @@ abstract class TriggerFixture {
                         .build(),
                 CreateTableResponse.class);
         cluster.partitionsPerTable = 1;
+    }
+
+    /** A stream and a function have only one mapping, so the next one needs another stream. */
+    void createTableAgain() {
+        cluster.end(new DeleteTableRequest(TABLE));
+        pass(1);
+        createTable(1);
+        put(20);
     }
 
     /** Writes so many items, each with a key of its own. */

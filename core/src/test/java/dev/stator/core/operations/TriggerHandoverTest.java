@@ -190,6 +190,43 @@ class TriggerHandoverTest extends TriggerFixture {
     }
 
     @Test
+    void callsThatTimeOutOnOneProcessMoveTheFunctionAndKeepTheirRetries() {
+        settings.retries = 1;
+        Host first = begin();
+        function =
+                event ->
+                        event.host().equals(first)
+                                ? new Invocation.Unanswered("timed out")
+                                : FAILURE;
+        callMillis = event -> event.host().equals(first) ? 60_000L : 5L;
+        put(1);
+
+        pass(65);
+
+        assertThat(events).map(event -> event.host().equals(first)).containsExactly(true, false);
+        assertThat(progress().givenUp()).isOne();
+    }
+
+    @Test
+    void aCallThatStallsWhileItsFunctionLeavesHoldsUpNoOtherMapping() {
+        concurrency = 2;
+        begin();
+        function = event -> event.mapping().uuid().equals(ID) ? SUCCESS : UNREACHABLE;
+        callMillis = event -> event.mapping().uuid().equals(ID) ? 900_000L : 5L;
+        put(1);
+        pass(0.5);
+        createTableAgain();
+        create("other");
+        put(1);
+        pass(7);
+        function = _ -> SUCCESS;
+
+        pass(15);
+
+        assertThat(find("other").orElseThrow().progress().delivered()).isEqualTo(21);
+    }
+
+    @Test
     void belowItsLevelNothingMovesAndNothingNewIsStored() {
         featureLevel = FeatureLevel.TRIGGER_HANDOVERS - 1;
         Host first = begin();

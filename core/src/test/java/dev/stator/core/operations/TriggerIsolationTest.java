@@ -7,7 +7,6 @@ import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.core.operations.streams.GetRecordsRequest;
-import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.MappingProgress;
@@ -59,14 +58,6 @@ class TriggerIsolationTest extends TriggerFixture {
         }
         settings.function = FUNCTION;
         return start();
-    }
-
-    /** A stream and a function have only one mapping, so the next one needs another stream. */
-    private void createTableAgain() {
-        cluster.end(new DeleteTableRequest(TABLE));
-        pass(1);
-        createTable(1);
-        put(20);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.server.outbound.ClientConnection;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,6 +93,10 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
                     new Invocation.NotStarted(
                             "the function's endpoint answered with status " + status);
             return refusal;
+        }
+        if (status == HttpResponseStatus.GATEWAY_TIMEOUT.code()) {
+            return new Invocation.Unanswered(
+                    "the function's endpoint answered with status " + status);
         }
         if (!HttpStatusClass.SUCCESS.contains(status)) {
             return new Invocation.Failed(

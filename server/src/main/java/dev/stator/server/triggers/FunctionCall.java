@@ -144,19 +144,21 @@ final class FunctionCall implements ClientConnection.Upload {
             if (answer.refusal().isPresent()) {
                 return answer.refusal().get(); // Only the body of the refusal is broken.
             }
-            return new Invocation.Failed(
-                    switch (e) {
-                        case SocketTimeoutException _ ->
+            return switch (e) {
+                case SocketTimeoutException _ ->
+                        new Invocation.Unanswered(
                                 "the function did not answer within "
                                         + function.timeout().toSeconds()
-                                        + " s";
-                        case ClientConnection.TooLongException _ ->
-                                "the function's answer is larger than 6 MiB";
-                        case ClientConnection.HeadersTooLongException _ ->
-                                "the headers of the function's answer are larger than 64 KiB";
-                        default ->
-                                "the function closed the connection, or its answer is not valid HTTP";
-                    });
+                                        + " s");
+                case ClientConnection.TooLongException _ ->
+                        new Invocation.Failed("the function's answer is larger than 6 MiB");
+                case ClientConnection.HeadersTooLongException _ ->
+                        new Invocation.Failed(
+                                "the headers of the function's answer are larger than 64 KiB");
+                default ->
+                        new Invocation.Unanswered(
+                                "the function closed the connection, or its answer is not valid HTTP");
+            };
         }
     }
 

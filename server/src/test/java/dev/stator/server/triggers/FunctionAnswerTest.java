@@ -84,7 +84,7 @@ class FunctionAnswerTest {
         "500,NotStarted,Failed",
         "502,NotStarted,NotStarted",
         "503,NotStarted,NotStarted",
-        "504,NotStarted,Failed"
+        "504,NotStarted,Unanswered"
     })
     void theStatusDecides(int status, String ofInvokeRoute, String ofOtherUrl) throws IOException {
         assertThat(outcome(status, true, true, "")).isEqualTo(ofInvokeRoute);

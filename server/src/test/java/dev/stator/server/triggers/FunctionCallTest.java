@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 class FunctionCallTest {
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
     private static final Invocation BROKEN =
-            new Invocation.Failed(
+            new Invocation.Unanswered(
                     "the function closed the connection, or its answer is not valid HTTP");
 
     private final ServerSocket peer = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));

@@ -221,7 +221,11 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             simulation.after(
                     (calmSinceNanos == Long.MAX_VALUE ? CALL : CALM_CALL).draw(random),
                     () -> {
-                        Invocation outcome = answer(call, records);
+                        Invocation answer = answer(call, records);
+                        Invocation outcome =
+                                answer instanceof Invocation.Failed && records.size() % 2 == 0
+                                        ? new Invocation.Unanswered("timed out")
+                                        : answer;
                         process.execute(() -> then.accept(reported(outcome)));
                     });
             return () -> {}; // The function has the event at once.
