@@ -44,7 +44,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a shard does with its log at a start, with snapshots it gets, and with what it drops. */
 class StorageShardTest extends ShardFixture {
@@ -98,34 +97,6 @@ class StorageShardTest extends ShardFixture {
         shard.logged().recover(GROUP, hosted(1, 10, LED_BY_B));
         shard.logged().markLostChanges(Map.of(GROUP.value(), appliedUpTo(12)));
         assertThat(effects.logBegins).containsExactly(10L);
-    }
-
-    private void startWithChangeLogEndingAt(long keptLsn) {
-        var cut = new GroupRecord.Checkpoint(LED_BY_B, 12, LED_BY_B, List.of());
-        Map<Long, StorePosition> positions = Map.of(GROUP.value(), appliedUpTo(12));
-        shard.logged()
-                .filesEndAt(positions, keptLsn == 0 ? Map.of() : Map.of(GROUP.value(), keptLsn));
-        shard.logged()
-                .recover(
-                        GROUP,
-                        ReplicaRecordCodec.encode(
-                                new ReplicaRecord.Hosted(replica(A, B, C), cut, 9)));
-        shard.start(positions, 0);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {0, 8})
-    void aChangeLogThatEndsBeforeItsCheckpointSaysHasAGap(long keptLsn) {
-        startWithChangeLogEndingAt(keptLsn);
-        assertThat(effects.logBegins).containsExactly(9L);
-        assertThat(shard.status(0)).as("before the gap is durable").isEmpty();
-    }
-
-    @Test
-    void entriesWithoutRecordsAfterTheEndOfTheChangeLogAreNoGap() {
-        startWithChangeLogEndingAt(9);
-        assertThat(effects.logBegins).isEmpty();
-        assertThat(shard.status(0)).hasSize(1);
     }
 
     private static StorePosition appliedUpTo(long lsn) {

@@ -34,7 +34,7 @@ public record CallTarget(
     private static final NestedKey<Optional<String>> REGION =
             NestedKey.text(
                             "region",
-                            Parsers::region,
+                            RegionNames::region,
                             "Sign for this region. By default, a function's calls are signed for the stream's region, and a queue's for the region in its ARN.")
                     .optional();
     private static final NestedKey<Optional<Path>> AUTHORITY =
@@ -129,6 +129,14 @@ public record CallTarget(
 
     @Override
     public String toString() {
-        return Parsers.serverOf(url) + ", " + manner();
+        return serverOf(url) + ", " + manner();
+    }
+
+    /** The rest of a URL may hold a token. */
+    static String serverOf(URI url) {
+        return url.getScheme()
+                + "://"
+                + url.getHost()
+                + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }
 }

@@ -119,7 +119,7 @@ public record FunctionEntry(
         return "%s: %s, accounts %s, concurrency %d, timeout %d s, %s"
                 .formatted(
                         name,
-                        Parsers.serverOf(target.url()),
+                        CallTarget.serverOf(target.url()),
                         accounts,
                         concurrency,
                         timeout.toSeconds(),

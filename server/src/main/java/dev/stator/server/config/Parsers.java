@@ -21,7 +21,6 @@ import org.slf4j.event.Level;
 public final class Parsers {
     private static final int NAME_LENGTH_MAX = 40;
     private static final int WEBHOOKS_MAX = 8;
-    private static final int REGIONS_MAX = 5;
     private static final int TABLES_MAX = 1_000;
     private static final String ALERTMANAGER_PATH = "/api/v2/alerts";
     private static final Pattern PERIOD = Pattern.compile("([1-9][0-9]{0,7})([smhd])");
@@ -139,22 +138,6 @@ public final class Parsers {
         return text;
     }
 
-    static String region(String text) {
-        if (text.length() > NAME_LENGTH_MAX || !text.matches("[a-z][a-z0-9]*(-[a-z0-9]+)*")) {
-            throw new ConfigException("'" + text + "' is not a region such as us-east-1");
-        }
-        return text;
-    }
-
-    static List<String> regions(List<String> words) {
-        List<String> names = words.stream().map(String::strip).map(Parsers::region).toList();
-        if (names.size() > REGIONS_MAX || names.stream().distinct().count() < names.size()) {
-            throw new ConfigException(
-                    "expected at most " + REGIONS_MAX + " regions, each of them once");
-        }
-        return names;
-    }
-
     static List<String> tables(List<String> words) {
         if (words.size() > TABLES_MAX) {
             throw new ConfigException("at most " + TABLES_MAX + " tables are allowed");
@@ -210,14 +193,6 @@ public final class Parsers {
                 ConfigException.quotedUrl(text)
                         + " is not a URL such as http://10.0.0.9:9000"
                         + TypedText.hostAdvice(text));
-    }
-
-    /** The rest of a URL may hold a token. */
-    static String serverOf(URI url) {
-        return url.getScheme()
-                + "://"
-                + url.getHost()
-                + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }
 
     static List<URI> webhooks(List<String> urls) {

@@ -23,7 +23,7 @@ public record PeerEntry(
     private static final int SECRET_LENGTH_MIN = 32;
 
     private static final NestedKey<String> REGION =
-            NestedKey.text("region", Parsers::region, "The key 'region' of the other cluster.");
+            NestedKey.text("region", RegionNames::region, "The key 'region' of the other cluster.");
     private static final NestedKey<List<URI>> ENDPOINTS =
             NestedKey.words(
                     "endpoints",

@@ -44,7 +44,7 @@ public record QueueEntry(
             NestedKey.refuseOthers(section, KEYS);
             FailureDestination.Queue queue = ARN.in(section);
             URI url = URL.in(section);
-            String server = Parsers.serverOf(url);
+            String server = CallTarget.serverOf(url);
             String given = url.getRawPath().replaceFirst("/+$", "");
             String path = given.isEmpty() ? "/" + queue.owner() + "/" + queue.name() : given;
             // What stands before the account and the name is the path of the server itself.

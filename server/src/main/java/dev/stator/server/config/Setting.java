@@ -184,7 +184,7 @@ public final class Setting<T> {
                             "Read the list 'credentials' from this file instead. Changes of it and of policy files take effect within two seconds. An invalid file is ignored and raises an alarm, unless the server is starting.")
                     .optional();
     public static final Setting<Optional<String>> REGION =
-            key("region", Parser.text("NAME", Parsers::region))
+            key("region", Parser.text("NAME", RegionNames::region))
                     .notSecret()
                     .help(
                             "The region in ARNs. With credentials, requests that are signed for another region are rejected.")
@@ -335,7 +335,7 @@ public final class Setting<T> {
     public static final Setting<Optional<URI>> ARCHIVE_ENDPOINT =
             key("archiveEndpoint", Parser.text("URL", Parsers::s3Endpoint))
                     .flag("--archive-endpoint")
-                    .shownAs(Parsers::serverOf)
+                    .shownAs(CallTarget::serverOf)
                     .help("The URL of the S3 server that has the archive's bucket.")
                     .optional("AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, else Amazon S3");
     public static final Setting<Optional<String>> ARCHIVE_PROFILE =
@@ -450,7 +450,7 @@ public final class Setting<T> {
             key("lambdaEndpoint", Parser.text("URL", FunctionEntry::endpointOf))
                     .flag("--lambda-endpoint")
                     .only(Command.START)
-                    .shownAs(Parsers::serverOf)
+                    .shownAs(CallTarget::serverOf)
                     .help(
                             "Let the triggers of every account invoke any function at URL/2015-03-31/functions/NAME/invocations, one call at a time and for up to 1 minute. A name in the key 'functions' uses its entry instead.")
                     .optional();
@@ -469,7 +469,7 @@ public final class Setting<T> {
                     .orElse(List.of(), "none");
 
     public static final Setting<List<String>> REGIONS =
-            key("regions", Parser.words("NAMES", Parsers::regions))
+            key("regions", Parser.words("NAMES", RegionNames::regions))
                     .flag("--regions")
                     .only(Command.START)
                     .notSecret()
@@ -625,7 +625,7 @@ public final class Setting<T> {
         return switch (store) {
             case BucketStore.Directory(Path path) -> path.toString();
             case BucketStore.Server(var endpoint) ->
-                    endpoint.map(Parsers::serverOf).orElse("s3://");
+                    endpoint.map(CallTarget::serverOf).orElse("s3://");
         };
     }
 

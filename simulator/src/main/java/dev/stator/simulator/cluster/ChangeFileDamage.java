@@ -1,7 +1,9 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.SimulatedDisk;
@@ -15,11 +17,25 @@ import java.util.SplittableRandom;
 public final class ChangeFileDamage {
     private static final int BACKLOG_ONE_IN = 4;
 
-    private final SimulatedNode node;
+    private final Machine node;
     private final SimulatedDisk disk;
     private boolean hasStruck;
 
-    ChangeFileDamage(SimulatedNode node, SimulatedDisk disk) {
+    /** The machine whose files these are. */
+    interface Machine {
+        String name();
+
+        Simulation simulation();
+
+        Optional<ChangeLog> changes();
+
+        Optional<StorePosition> position(GroupId group);
+
+        /** Returns when a record expires that is written now, by its wall clock. */
+        long expiryMillis();
+    }
+
+    ChangeFileDamage(Machine node, SimulatedDisk disk) {
         this.node = node;
         this.disk = disk;
     }
@@ -95,8 +111,7 @@ public final class ChangeFileDamage {
 
     /** Deletes the files up to an age before their time, as when the space for them runs out. */
     public void trim(long ageMillis) {
-        long nowMillis =
-                node.wallClockMillis() + node.cluster().region().retentionMillis() - ageMillis;
+        long nowMillis = node.expiryMillis() - ageMillis;
         node.simulation().note("the change log of " + node.name() + " is trimmed");
         inLog(log -> {
             log.flush();

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * One machine: its disk, store and clock outlast the node's process, which crashes and is started
  * again.
  */
-public final class SimulatedNode {
+public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** How a process ends. */
     public enum Crash {
         /** What the page cache held may be lost, in part and torn. */
@@ -123,6 +123,7 @@ public final class SimulatedNode {
         return place.node();
     }
 
+    @Override
     public String name() {
         return cluster.region().prefix() + place.name();
     }
@@ -164,7 +165,8 @@ public final class SimulatedNode {
         return cluster;
     }
 
-    Simulation simulation() {
+    @Override
+    public Simulation simulation() {
         return cluster.simulation();
     }
 
@@ -245,6 +247,7 @@ public final class SimulatedNode {
     }
 
     /** Where the store stands in a group's log. */
+    @Override
     public Optional<StorePosition> position(GroupId group) {
         try (StoreView view = store.view()) {
             return Optional.ofNullable(view.position(group.value()));
@@ -264,8 +267,14 @@ public final class SimulatedNode {
     }
 
     /** This node's change log; none where it is down. */
+    @Override
     public Optional<ChangeLog> changes() {
         return Optional.ofNullable(process).map(NodeProcess::changes);
+    }
+
+    @Override
+    public long expiryMillis() {
+        return wallClockMillis() + cluster.region().retentionMillis();
     }
 
     public ChangeFileDamage changeFiles() {

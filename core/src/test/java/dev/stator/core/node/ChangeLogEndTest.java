@@ -1,0 +1,53 @@
+package dev.stator.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.store.StorePosition;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replica starts whose checkpoint says that the change log reaches LSN 9. */
+class ChangeLogEndTest extends ShardFixture {
+    private static final Ballot LED_BY_B = new Ballot(1, B);
+
+    private void startWithChangeLogEndingAt(long keptLsn) {
+        var cut = new GroupRecord.Checkpoint(LED_BY_B, 12, LED_BY_B, List.of());
+        var records = PartitionState.Records.NONE.withOwnRows();
+        var state = new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE);
+        Map<Long, StorePosition> positions =
+                Map.of(GROUP.value(), new StorePosition(12, state.encode()));
+        shard.logged()
+                .filesEndAt(positions, keptLsn == 0 ? Map.of() : Map.of(GROUP.value(), keptLsn));
+        shard.logged()
+                .recover(
+                        GROUP,
+                        ReplicaRecordCodec.encode(
+                                new ReplicaRecord.Hosted(replica(A, B, C), cut, 9)));
+        shard.start(positions, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 8})
+    void aChangeLogThatEndsBeforeItsCheckpointSaysHasAGap(long keptLsn) {
+        startWithChangeLogEndingAt(keptLsn);
+        assertThat(effects.logBegins).containsExactly(9L);
+        assertThat(shard.status(0)).as("before the gap is durable").isEmpty();
+    }
+
+    @Test
+    void entriesWithoutRecordsAfterTheEndOfTheChangeLogAreNoGap() {
+        startWithChangeLogEndingAt(9);
+        assertThat(effects.logBegins).isEmpty();
+        assertThat(shard.status(0)).hasSize(1);
+    }
+}
