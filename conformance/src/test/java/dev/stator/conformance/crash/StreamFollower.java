@@ -11,13 +11,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
 import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /**
  * Reads a stream from its start on, as its records come. It never asks for a shard's iterator a
- * second time, so each node has to take the iterators of the others. Its first failure ends it.
+ * second time, so each node has to take the iterators of the others. Any failure but "try again"
+ * ends it.
  */
 final class StreamFollower implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
@@ -37,11 +39,23 @@ final class StreamFollower implements AutoCloseable {
         polling = thread.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /** The control plane has no leader for a moment whenever its node restarts. */
     private void poll() {
+        try {
+            readOn();
+        } catch (DynamoDbException e) {
+            if (e.statusCode() != 503) {
+                throw e;
+            }
+        }
+    }
+
+    private void readOn() {
         for (Shard shard :
                 streams.describeStream(it -> it.streamArn(arn)).streamDescription().shards()) {
-            if (knownShards.add(shard.shardId())) {
+            if (!knownShards.contains(shard.shardId())) {
                 iteratorsByShard.put(shard.shardId(), oldestOf(shard));
+                knownShards.add(shard.shardId());
             }
         }
         for (String shard : List.copyOf(iteratorsByShard.keySet())) {
