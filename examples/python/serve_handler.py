@@ -203,6 +203,7 @@ class Call(BaseHTTPRequestHandler):
         self.send_response(200)
         if answer.is_error:
             self.send_header("X-Amz-Function-Error", "Unhandled")
+        self.send_header("Connection", "close")
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(answer.body)))
         self.end_headers()
