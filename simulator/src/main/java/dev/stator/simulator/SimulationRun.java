@@ -1,9 +1,11 @@
 package dev.stator.simulator;
 
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
+import dev.stator.replication.Member;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.AtRestChecker;
 import dev.stator.simulator.check.Checkers;
@@ -551,11 +553,23 @@ public final class SimulationRun {
         node.wipe();
         Invariants.check(node.replaceDisk(), "all other nodes run");
         node.start();
-        awaitBesideMoves(() -> node.isRunning() && isHealthy(), SETTLING_NANOS_MAX);
+        awaitBesideMoves(
+                () -> node.isRunning() && isHealthy() && hasAllItsReplicas(node),
+                SETTLING_NANOS_MAX);
         if (!simulation.stopped()) {
             checkers.progress().checkCaughtUp(cluster, groups());
             HealedRecordsChecker.check(cluster, checkers.violations());
         }
+    }
+
+    /** Also those of the cluster's own tables, such as that of the triggers. */
+    private boolean hasAllItsReplicas(SimulatedNode node) {
+        Member member = new Member(node.id(), Member.Role.STORAGE);
+        return cluster.nodes().stream()
+                .flatMap(other -> other.replicas().stream())
+                .filter(replica -> replica.configuration().all().contains(member))
+                .allMatch(replica ->
+                        node.replica(replica.group()).filter(ReplicaStatus::whole).isPresent());
     }
 
     private boolean isHealthy() {
