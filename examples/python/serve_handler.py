@@ -161,18 +161,6 @@ class Server(ThreadingHTTPServer):
                 return
             self.handle_request()
 
-    def take_back(self, worker: Worker) -> None:
-        """A worker that has ended is replaced first, so that a slow import takes nothing from a call's time."""
-
-        def put() -> None:
-            worker.revive()
-            self.idle.put(worker)
-
-        if worker.process.is_alive():
-            put()
-        else:
-            threading.Thread(target=put, daemon=True).start()
-
 
 class Call(BaseHTTPRequestHandler):
     """Stator uses no retry for the statuses 429 and 503, nor for 401 on Lambda's invoke route."""
@@ -194,10 +182,19 @@ class Call(BaseHTTPRequestHandler):
             worker = self.server.idle.get_nowait()
         except queue.Empty:
             return self.send_error(429, "All workers are busy")
+        is_busy = True
         try:
             answer = worker.call(event)
+            if worker.process.is_alive():  # The next call may come as soon as this one is answered.
+                self.server.idle.put(worker)
+                is_busy = False
+            self.send_answer(answer)
         finally:
-            self.server.take_back(worker)
+            if is_busy:  # It is replaced now, so that a slow import takes nothing from the next call's time.
+                worker.revive()
+                self.server.idle.put(worker)
+
+    def send_answer(self, answer: Answer | None) -> None:
         if answer is None:
             return self.send_error(503, "The handler cannot be imported")
         self.send_response(200)
