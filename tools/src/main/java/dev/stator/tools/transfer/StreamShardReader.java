@@ -19,6 +19,9 @@ final class StreamShardReader {
     /** When the reader began at the end of the shard; empty if it began with the oldest record. */
     private final Optional<Instant> since;
 
+    /** Whether the shard follows one that was read, so that each of its records is wanted. */
+    private final boolean isSuccessor;
+
     /** The iterator of the next page; empty once the shard has ended. */
     private String iterator;
 
@@ -34,11 +37,13 @@ final class StreamShardReader {
             StreamCalls<RefusedException, TransferException> stream,
             String shardId,
             Optional<Instant> since,
+            boolean isSuccessor,
             Consumer<String> notes)
             throws InterruptedException, TransferException, RefusedException {
         this.stream = stream;
         this.shardId = shardId;
         this.since = since;
+        this.isSuccessor = isSuccessor;
         this.notes = notes;
         iterator = stream.iterator(shardId, since.isPresent() ? "LATEST" : "TRIM_HORIZON", "");
     }
@@ -65,7 +70,7 @@ final class StreamShardReader {
             if (!e.errorType().equals("TrimmedDataAccessException")) {
                 throw e;
             }
-            if (isCatchingUp || (since.isEmpty() && lastNumber.isEmpty())) {
+            if (isCatchingUp || (since.isEmpty() && lastNumber.isEmpty() && !isSuccessor)) {
                 // The oldest records were trimmed after the iterator was made, and none of them was
                 // asked for.
                 lastNumber = "";

@@ -137,7 +137,10 @@ public final class Tail {
             if (!finished.contains(shard.id())
                     && !readers.containsKey(shard.id())
                     && !unfinished.contains(shard.parentId())) {
-                readers.put(shard.id(), new StreamShardReader(stream, shard.id(), since, notes));
+                boolean isSuccessor = finished.contains(shard.parentId());
+                readers.put(
+                        shard.id(),
+                        new StreamShardReader(stream, shard.id(), since, isSuccessor, notes));
             }
         }
     }

@@ -37,6 +37,7 @@ class TailTest {
 
     private int expired;
     private String expiring = "one-end";
+    private String refusal = "ExpiredIteratorException";
 
     /** How often the child is still left out. */
     private int late;
@@ -63,7 +64,7 @@ class TailTest {
         boolean isExpired =
                 operation.equals("GetRecords") && body.contains(expiring) && expired-- > 0;
         byte[] answer =
-                (isExpired ? "{'__type':'x#ExpiredIteratorException'}" : answer(operation, body))
+                (isExpired ? "{'__type':'x#" + refusal + "'}" : answer(operation, body))
                         .replace('\'', '"')
                         .getBytes(UTF_8);
         exchange.sendResponseHeaders(isExpired ? 400 : 200, answer.length);
@@ -174,6 +175,17 @@ class TailTest {
 
         assertThat(out.toString(UTF_8).lines()).containsExactly(record("two"));
         assertThat(requests).filteredOn(request -> request.contains("TRIM_HORIZON")).hasSize(1);
+    }
+
+    @Test
+    void lostFirstRecordsOfAChildAreReported() {
+        expiring = "two";
+        expired = 1;
+        refusal = "TrimmedDataAccessException";
+
+        assertThatThrownBy(() -> tail(true))
+                .isInstanceOf(TransferException.class)
+                .hasMessageContaining("records of two were trimmed before they were read");
     }
 
     @Test
