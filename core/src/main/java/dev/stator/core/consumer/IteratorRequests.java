@@ -27,14 +27,17 @@ final class IteratorRequests {
         this.source = source;
     }
 
+    /** AT_TIMESTAMP stands for the earliest time. Unlike TRIM_HORIZON, it reads no record. */
     void get(
             String shardId,
             ShardIteratorType type,
             Consumer<String> then,
             Consumer<ApiError> failed) {
+        OptionalLong millis =
+                type == ShardIteratorType.AT_TIMESTAMP ? OptionalLong.of(1) : OptionalLong.empty();
         ApiRequest request =
                 new GetShardIteratorRequest(
-                        source.streamArn(), shardId, type, Optional.empty(), OptionalLong.empty());
+                        source.streamArn(), shardId, type, Optional.empty(), millis);
         Runnable start =
                 () ->
                         source.run(

@@ -211,7 +211,7 @@ public final class ShardReader {
         if (iterator.isEmpty()) {
             iterators.get(
                     listedShardId,
-                    ShardIteratorType.TRIM_HORIZON,
+                    ShardIteratorType.AT_TIMESTAMP,
                     found -> {
                         iterator = found;
                         get(read, mode, then, failed);

@@ -177,6 +177,9 @@ public final class StreamFollower {
     private void findStarts(Lineage lineage, boolean isDisabled) {
         cursors.keySet().removeIf(id -> !lineage.has(id));
         List<Cursor> starts = startsAtLatest ? lineage.leaves() : lineage.next(cursors);
+        if (startsAtLatest) { // A shard may have got children since an earlier round.
+            cursors.keySet().retainAll(starts.stream().map(Cursor::shardId).toList());
+        }
         starts = starts.stream().filter(start -> !cursors.containsKey(start.shardId())).toList();
         if (starts.isEmpty()) {
             isStarting = false;
