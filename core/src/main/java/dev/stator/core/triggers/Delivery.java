@@ -169,7 +169,8 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                 new ReadyLanes(
                         hasBucket
                                 ? context.buckets()
-                                : new Turns(() -> 1, new Turns.Memory(Long.MAX_VALUE / 2)),
+                                : new Turns(
+                                        () -> 1, new Turns.Memory(Long.MAX_VALUE / 2), () -> {}),
                         true);
         start.cursors().stream()
                 .filter(cursor -> cursor.lsns().size() > 1)

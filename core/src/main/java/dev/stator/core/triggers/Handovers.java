@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *       that cannot run them does not get them again and again.
  * </ul>
  *
- * A function with a stalled call stays, even if it was about to leave, since all its mappings would
- * wait for that call's end. That does not hold once calls end without answers.
+ * A function that leaves starts no call, and goes when its running calls have ended. One with a
+ * stalled call stays, since all its mappings would wait for that call. A move that has begun is
+ * called off for that reason only once, or a function whose calls are all slow would never move.
  */
 final class Handovers {
     private static final long FIRST_STAY_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -44,8 +45,10 @@ final class Handovers {
         long stayNanos = FIRST_STAY_NANOS;
         long handedNanos;
 
-        /** When the function was last obstructed, or not held. */
+        /** When the function was last obstructed, stalled, or not held. */
         long troubledNanos;
+
+        boolean wasCalledOff;
     }
 
     private final ConsumerPort port;
@@ -62,13 +65,17 @@ final class Handovers {
         this.leases = leases;
     }
 
-    /** Returns whether the function's mappings must stop here. */
+    /** Returns whether the function may start no call here. */
     boolean isLeaving(String function) {
         return successors.containsKey(function);
     }
 
     /** Returns the successor once, when the function's calls have ended and all is saved. */
     Optional<String> takeSuccessor(String function) {
+        History history = histories.get(function);
+        if (history != null) {
+            history.wasCalledOff = false;
+        }
         return Optional.ofNullable(successors.remove(function));
     }
 
@@ -76,7 +83,7 @@ final class Handovers {
     void review(SortedMap<String, HeldFunction> functions) {
         SortedMap<String, HeldFunction> held = new TreeMap<>(functions);
         held.keySet().removeIf(name -> !leases.mayInvoke(name));
-        successors.keySet().removeIf(name -> !leases.holds(name) || mustStay(functions.get(name)));
+        successors.keySet().removeIf(name -> !leases.holds(name) || callsOff(name, functions));
         forgetOldTrouble(held);
         if (port.featureLevel() < FeatureLevel.TRIGGER_HANDOVERS) {
             return; // The successor would not learn the counts of retries.
@@ -90,6 +97,13 @@ final class Handovers {
         welcome(others, List.copyOf(held.keySet()));
     }
 
+    private boolean callsOff(String name, SortedMap<String, HeldFunction> functions) {
+        History history = histories.getOrDefault(name, new History());
+        boolean callsOff = mustStay(functions.get(name)) && !history.wasCalledOff;
+        history.wasCalledOff |= callsOff;
+        return callsOff;
+    }
+
     private boolean mustStay(@Nullable HeldFunction function) {
         return function != null && function.mustStay(port.nowNanos());
     }
@@ -98,7 +112,7 @@ final class Handovers {
         long nowNanos = port.nowNanos();
         histories.forEach((name, history) -> {
             HeldFunction function = held.get(name);
-            if (function == null || function.isObstructed()) {
+            if (function == null || function.isObstructed() || function.hasStalledCall(nowNanos)) {
                 history.troubledNanos = nowNanos;
             }
         });

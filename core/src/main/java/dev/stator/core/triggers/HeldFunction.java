@@ -19,6 +19,9 @@ final class HeldFunction {
         final String mappingUuid;
         final long startNanos;
 
+        /** Whether another call has been answered while this one ran. */
+        private boolean isOvertaken;
+
         Call(String mappingUuid, long startNanos) {
             this.mappingUuid = mappingUuid;
             this.startNanos = startNanos;
@@ -41,7 +44,8 @@ final class HeldFunction {
     private boolean losesAnswers;
 
     /**
-     * @param unanswered is told of each call that has ended without an answer
+     * @param unanswered is told of each call that has become an obstacle by ending without an
+     *     answer
      */
     HeldFunction(Turns turns, Runnable unanswered) {
         this.turns = turns;
@@ -55,13 +59,17 @@ final class HeldFunction {
 
     void answered() {
         losesAnswers = false;
+        calls.forEach(call -> call.isOvertaken = true);
         cleared(this);
     }
 
+    /** If other calls were answered meanwhile, the cause is in the batch and would move with it. */
     void unanswered(Call call, long nowNanos) {
-        losesAnswers = true;
-        obstructed(this, call.startNanos, nowNanos);
-        unanswered.run();
+        if (!call.isOvertaken) {
+            losesAnswers = true;
+            obstructed(this, call.startNanos, nowNanos);
+            unanswered.run();
+        }
     }
 
     boolean hasStalledCall(long nowNanos) {

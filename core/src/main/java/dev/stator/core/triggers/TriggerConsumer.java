@@ -75,7 +75,7 @@ public final class TriggerConsumer {
                         functions,
                         new DeliveryMemory(port, memoryBytes),
                         calls,
-                        new Turns(() -> BUCKET_WRITES_MAX, calls),
+                        new Turns(() -> BUCKET_WRITES_MAX, calls, () -> {}),
                         new FilterBudget(port));
         ConsumerTable table = new ConsumerTable(requests);
         watch = new MappingWatch(port, new MappingStore(table), this::changed);
@@ -177,7 +177,8 @@ public final class TriggerConsumer {
                 this::wantedLeases,
                 () -> {
                     isInRound = false;
-                    reviewHandovers();
+                    handovers.review(functions);
+                    assign();
                     if (stopped != null && runs.isEmpty() && leases.id().isEmpty()) {
                         hasStopped = true;
                         stopped.run();
@@ -185,14 +186,6 @@ public final class TriggerConsumer {
                         startRound();
                     }
                 });
-    }
-
-    /**
-     * Also after a call without an answer, so that its retry does not begin here and delay a move.
-     */
-    private void reviewHandovers() {
-        handovers.review(functions);
-        assign();
     }
 
     /** A lease is kept until the function's last call has ended and its cursors are saved. */
@@ -242,8 +235,13 @@ public final class TriggerConsumer {
         functions.values().forEach(function -> function.turns.grant());
     }
 
-    private boolean mayRun(String function) {
-        return leases.holds(function) && !handovers.isLeaving(function);
+    /**
+     * The mappings of a function that leaves run until its last call has ended: it may yet stay.
+     */
+    private boolean mayRun(String name) {
+        HeldFunction function = functions.get(name);
+        boolean isCalled = function != null && !function.turns.isIdle();
+        return leases.holds(name) && (isCalled || !handovers.isLeaving(name));
     }
 
     private void passIfDrained(String name, HeldFunction function) {
@@ -264,20 +262,29 @@ public final class TriggerConsumer {
 
     private void begin(StoredMapping stored) {
         String uuid = stored.mapping().uuid();
-        HeldFunction function =
-                functions.computeIfAbsent(
-                        functionOf(stored.mapping()),
-                        name ->
-                                new HeldFunction(
-                                        new Turns(() -> callsMax(name), context.calls()),
-                                        () -> context.port().after(0, this::reviewHandovers)));
+        HeldFunction function = functions.computeIfAbsent(functionOf(stored.mapping()), this::hold);
         MappingRun run = new MappingRun(context, stored, leases.id(), function, () -> ended(uuid));
         runs.put(uuid, run);
         run.follow(stored);
     }
 
+    private HeldFunction hold(String function) {
+        Runnable whenIdle =
+                () -> {
+                    if (handovers.isLeaving(function)) {
+                        context.port().after(0, this::assign);
+                    }
+                };
+        // The review comes before the call's turn is free, so that no new call delays a move.
+        return new HeldFunction(
+                new Turns(() -> callsMax(function), context.calls(), whenIdle),
+                () -> handovers.review(functions));
+    }
+
     private int callsMax(String function) {
-        return leases.mayInvoke(function) ? concurrencies.getOrDefault(function, 0) : 0;
+        return leases.mayInvoke(function) && !handovers.isLeaving(function)
+                ? concurrencies.getOrDefault(function, 0)
+                : 0;
     }
 
     private void ended(String uuid) {

@@ -42,11 +42,16 @@ final class Turns {
     private final SequencedSet<Taker> waiting = new LinkedHashSet<>();
     private final IntSupplier limit;
     private final Memory memory;
+    private final Runnable whenIdle;
     private long heldBytes;
     private int running;
     private boolean isGranting;
 
-    Turns(IntSupplier limit, Memory memory) {
+    /**
+     * @param whenIdle runs whenever the last running call has ended
+     */
+    Turns(IntSupplier limit, Memory memory, Runnable whenIdle) {
+        this.whenIdle = whenIdle;
         this.limit = limit;
         this.memory = memory;
     }
@@ -97,5 +102,8 @@ final class Turns {
     private void ended() {
         running--;
         grant();
+        if (isIdle()) {
+            whenIdle.run();
+        }
     }
 }

@@ -227,6 +227,80 @@ class TriggerHandoverTest extends TriggerFixture {
     }
 
     @Test
+    void aCallThatStallsWhileItsFunctionLeavesHoldsUpNoOtherLane() {
+        concurrency = 2;
+        settings.lanes = 10;
+        begin();
+        callMillis = event -> event.numbers().contains(1) ? 900_000L : 5L;
+        put(1);
+        pass(0.5);
+        reaches = _ -> false;
+        put(10);
+        pass(7);
+        reaches = _ -> true;
+
+        pass(15);
+
+        assertThat(processed).hasSizeGreaterThan(5);
+    }
+
+    @Test
+    void aFunctionWhoseCallsAreAllSlowStillMoves() {
+        concurrency = 2;
+        settings.batchSize = 1;
+        settings.retries = 0;
+        begin().reachesBucket = false;
+        function = event -> event.mapping().uuid().equals(ID) ? SUCCESS : FAILURE;
+        callMillis = event -> event.mapping().uuid().equals(ID) ? 15_000L : 5L;
+        put(20);
+        createTableAgain();
+        create("other");
+
+        pass(60);
+
+        assertThat(find("other").orElseThrow().progress().givenUp()).isEqualTo(20);
+    }
+
+    @Test
+    void aBatchThatHangsEverywhereMovesNoFunctionThatAnswersOthers() {
+        concurrency = 2;
+        settings.lanes = 10;
+        Host first = begin();
+        function =
+                event ->
+                        event.numbers().contains(1)
+                                ? new Invocation.Unanswered("timed out")
+                                : SUCCESS;
+        callMillis = event -> event.numbers().contains(1) ? 30_000L : 5L;
+
+        for (int second = 0; second < 100; second++) {
+            put(1);
+            pass(1);
+        }
+
+        assertThat(events).map(Event::host).containsOnly(first);
+    }
+
+    @Test
+    void aProcessWhoseCallsHangStartsNoneAfterTheFirstHasTimedOut() {
+        concurrency = 1;
+        settings.lanes = 10;
+        Host first = begin();
+        function =
+                event ->
+                        event.host().equals(first)
+                                ? new Invocation.Unanswered("timed out")
+                                : SUCCESS;
+        callMillis = event -> event.host().equals(first) ? 60_000L : 5L;
+        put(10);
+
+        pass(65);
+
+        assertThat(events).filteredOn(event -> event.host().equals(first)).hasSize(1);
+        assertThat(progress().delivered()).isEqualTo(10);
+    }
+
+    @Test
     void belowItsLevelNothingMovesAndNothingNewIsStored() {
         featureLevel = FeatureLevel.TRIGGER_HANDOVERS - 1;
         Host first = begin();
