@@ -560,6 +560,10 @@ interface LossListing extends Losses {
   Complete: boolean;
 }
 
+interface ClockConfirmed {
+  Time: string;
+}
+
 interface Remarks {
   Remarks: Array<string>;
 }
@@ -601,6 +605,7 @@ interface OperatorCallAnswers {
   VerifyReplication: Verification;
   ListLosses: LossListing;
   AcceptLoss: LossListing;
+  ConfirmClock: ClockConfirmed;
   ListRemarks: Remarks;
   ListEvents: Events;
 }

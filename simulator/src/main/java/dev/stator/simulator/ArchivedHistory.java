@@ -1,19 +1,22 @@
 package dev.stator.simulator;
 
+import dev.stator.core.operations.admin.OperatorRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.ObjectStoreFaults;
 import dev.stator.simulator.fault.Swarm;
@@ -45,8 +48,7 @@ final class ArchivedHistory {
     private static final long READ_EVERY_NANOS = SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
 
-    /** An archive that began by a clock that was ahead waits so long for that clock to return. */
-    private static final long CLOCK_RETURN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long CONFIRM_NANOS = 5 * SECOND;
 
     /** The faults set wall clocks off by less than this. */
     private static final long SKEW_NANOS = 5_100 * SECOND / 1_000;
@@ -124,6 +126,24 @@ final class ArchivedHistory {
 
     void stopFaults() {
         faults.stop();
+        simulation.after(CONFIRM_NANOS, this::confirmClock);
+    }
+
+    /** The operator's step after all clocks were ahead. It must do no harm after other faults. */
+    private void confirmClock() {
+        if (!isOver && hasAClockJumped()) {
+            var request =
+                    new OperatorRequest(Operation.CONFIRM_CLOCK, new ControlCall.ConfirmClock());
+            var _ =
+                    cluster.nodes().stream()
+                            .anyMatch(node ->
+                                    node.isRunning()
+                                            && node.request(
+                                                    ClientCall.of(
+                                                            ClientCall.ACCOUNT, _ -> {}, _ -> {}),
+                                                    request));
+            simulation.after(CONFIRM_NANOS, this::confirmClock);
+        }
     }
 
     private boolean mayHaveGaps() {
@@ -208,23 +228,10 @@ final class ArchivedHistory {
             return;
         }
         simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
-        if (client.unfinished().isPresent() && hasBegunAhead()) {
-            simulation.runUntil(() -> client.unfinished().isEmpty(), CLOCK_RETURN_NANOS);
-        }
+
         if (!simulation.stopped()) {
             client.unfinished().ifPresent(what -> violation(what + "; " + checker.status()));
         }
-    }
-
-    /** No later jump advances the time of retention. */
-    private boolean hasBegunAhead() {
-        long limitMicros =
-                TimeUnit.MILLISECONDS.toMicros(WallClock.trueMillis(simulation))
-                        + TimeUnit.NANOSECONDS.toMicros(SKEW_NANOS);
-        return wasAClockWrong()
-                && checker.status()
-                        .filter(status -> status.moments().retentionMicros() > limitMicros)
-                        .isPresent();
     }
 
     /** A node that is lost before its upgrade keeps the cluster at a level without an archive. */

@@ -37,6 +37,7 @@ class NamesTest {
                     "dev.stator.core.node.hosting.",
                     "dev.stator.core.node.healing.",
                     "dev.stator.core.partition.",
+                    "dev.stator.core.clock.",
                     "dev.stator.core.transactions.",
                     "dev.stator.core.metadata.",
                     "dev.stator.core.autoadmin.",
@@ -65,6 +66,7 @@ class NamesTest {
                     "Parts",
                     "Archiving",
                     "Sectioning",
+                    "Clocks",
                     "Spooling",
                     "Healing",
                     "Global");

@@ -194,7 +194,7 @@ final class FoldedWrites {
                         TABLE, 0, TimeUnit.DAYS.toMillis(1), List.copyOf(partitions.values()));
         var assignment =
                 new ArchiveAssignment(
-                        new ArchiveAssignment.Claim(1, 1, List.of(1L), true, 0, 0),
+                        new ArchiveAssignment.Claim(1, 1, List.of(1L), true, 0),
                         List.of(new Vouched(NODE, List.of(new Uploaded(1, objects)))),
                         List.of(table),
                         List.of(),
@@ -203,7 +203,8 @@ final class FoldedWrites {
                         FeatureLevel.HIGHEST,
                         List.of(),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        0);
         cpuNanos -= ClosedLoop.processCpuNanos();
         boolean hasMore = true;
         while (hasMore) {

@@ -311,6 +311,7 @@ class AccountsTest {
                     PauseReplication | {"Paused":true}             | This cluster has no link
                     AcceptLoss     | {"Id":"x"}                    | is not lost
                     AcceptLoss     | {"Id":""}                     | Id must name a loss
+                    ConfirmClock   | {}                            | "Time":
                     ListLosses     | {}                            | "LostBackups":0
                     ListLosses     | {"Limit":-1}                  | is negative or out of range
                     CancelJob      | {"Job":987}                   | no job 987

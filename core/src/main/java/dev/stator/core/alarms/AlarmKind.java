@@ -181,11 +181,18 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
 | `HOLE` | No replica uploaded some changes. | Repair the object store sooner, or raise `archiveSpool`. |
 | `OBJECT_MISSING`, `OBJECT_ALTERED` | The object store has lost or changed an object. | [Put it back](../protect/damaged-backup.md). Check who else writes to the store. |
 | `COPIES_DIFFER`, `CONTRADICTED` | The replicas' uploads differ from each other, or the archive from the replicas. | Run `stator admin scrub --now`, and check the hardware. |
-| `LATE_WRITE` | A node's clock was wrong. | Correct the clocks. |
+| `LATE_WRITE` | A clock was wrong. | [Correct the clocks](../operate/failures.md#a-clock-is-wrong). |
 | `STORE_UNFIT` | The object store lacks a feature that Stator needs. | Upgrade or replace the store. |
 | `COPY` | A copy of the cluster writes to the same archive. | [Give the copy another archive](../protect/archive.md). |
 | `TOO_LARGE` | A table or the backups exceed `archiveSize`. | Raise `archiveSize`, or set `archive`. |\
 """)),
+    ARCHIVE_CLOCK_GAP(
+            "ArchiveClockGap",
+            Severity.CRITICAL,
+            120,
+            new Help(
+                    "A recovery window has ended at a wrong clock, and does not resume.",
+                    "[Correct the clocks](../operate/failures.md#a-clock-is-wrong). If they were ahead, then run `stator admin confirm-clock`.")),
     BACKUPS_LOST(
             "BackupsLost",
             Severity.CRITICAL,

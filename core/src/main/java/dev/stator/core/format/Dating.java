@@ -15,23 +15,31 @@ public record Dating(long micros, Doubt doubt) {
     /** Clocks and timestamps that differ by no more than this count as right. */
     public static final long TOLERANCE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
-    /** A longer jump of a clock shows in the archive, since marks come more often. */
+    /** Marks come more often, so a longer jump skips times for which a log has nothing. */
     public static final long SHORT_JUMP_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-    /**
-     * A clock that goes back by more than this, and was not seen to jump ahead, may be the wrong
-     * one.
-     */
-    public static final long CORRECTION_MICROS_MAX = TimeUnit.MINUTES.toMicros(15);
+    /** A clock that goes back may have been ahead. This much of the time before is uncertain. */
+    public static final long AHEAD_BEFORE_MICROS = TimeUnit.HOURS.toMicros(1);
+
+    /** If a clock goes back by more, all the time before is uncertain. */
+    public static final long SET_BACK_MICROS_MAX = TimeUnit.MINUTES.toMicros(15);
 
     /**
      * The moments at which a restore may be wrong, from the first up to below the last.
      *
-     * @param isSkipped whether the clock has skipped them in a long jump. It may have been behind
-     *     before, so the doubt does not hold for moments that the group has lived through
+     * @param isSkipped whether a clock has skipped them. It may have been behind before, so the
+     *     doubt does not hold up to the group's settled time
      */
     public record Doubt(long fromMicros, long toMicros, boolean isSkipped) {
         public static final Doubt NONE = new Doubt(0, 0, false);
+
+        /** Returns the moments between two clocks, of which either may be right. */
+        public static Doubt between(long aMicros, long bMicros) {
+            return new Doubt(
+                    Math.min(aMicros, bMicros),
+                    Math.max(aMicros, bMicros),
+                    Math.abs(aMicros - bMicros) > SHORT_JUMP_MICROS);
+        }
 
         public boolean isEmpty() {
             return toMicros <= fromMicros;
@@ -45,7 +53,7 @@ public record Dating(long micros, Doubt doubt) {
             return new Doubt(
                     Math.min(fromMicros, other.fromMicros),
                     Math.max(toMicros, other.toMicros),
-                    isSkipped && other.isSkipped);
+                    fromMicros < other.fromMicros ? isSkipped : other.isSkipped);
         }
 
         public Doubt below(long micros) {

@@ -704,9 +704,8 @@ public final class Partition {
         return isAlone ? writes.settle(wantedMicros) : OptionalLong.empty();
     }
 
-    /** Dates the mark with this settled time. */
-    public Dating datingOfMark(long settledMicros) {
-        return writes.timestamps().datingOfMark(settledMicros);
+    public Dating datingOfMark() {
+        return writes.timestamps().datingOfMark();
     }
 
     /** The leader, as far as this replica knows. */

@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
@@ -42,16 +43,8 @@ final class Timestamps {
     /** The highest timestamp of the recent transactions at this leader. */
     private long transactionMicros;
 
-    /** The wall clock for the last timestamp that was given, and the highest at any entry. */
+    /** The wall clock for the last timestamp that was given. */
     private long givenAtMicros;
-
-    private long datedMicros;
-
-    /** The last correction of the clock, what the marks tell of it, and since when. */
-    private Doubt corrected = Doubt.NONE;
-
-    private Doubt reported = Doubt.NONE;
-    private long reportedMicros;
 
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
@@ -114,51 +107,21 @@ final class Timestamps {
         if (jumps == null) {
             return Dating.NONE;
         }
-        datedMicros = Math.max(datedMicros, nowMicros);
         Doubt doubt = jumps.doubtAt(nowMicros);
         if (micros - nowMicros > Dating.TOLERANCE_MICROS) {
-            doubt =
-                    new Doubt(
-                            doubt.isEmpty() || doubt.isSkipped() ? nowMicros : doubt.fromMicros(),
-                            Math.max(micros, doubt.toMicros()),
-                            false);
+            doubt = doubt.and(new Doubt(nowMicros, micros, false));
         }
         return differs || !doubt.isEmpty() ? new Dating(micros, doubt) : Dating.NONE;
     }
 
-    /**
-     * Dates a mark. Those after a correction of the clock doubt the writes before that. Several do,
-     * since no other node has a copy of a mark.
-     */
-    Dating datingOfMark(long markedMicros) {
+    Dating datingOfMark() {
         ClockJumps jumps = host.clockJumps();
-        if (jumps == null) {
-            return Dating.NONE;
-        }
         long nowMicros = nowMicros();
-        Doubt doubt = jumps.doubtAt(nowMicros).below(markedMicros + 1);
-        if (jumps.corrected().isEmpty()) {
-            return new Dating(nowMicros, doubt);
-        }
-        if (!jumps.corrected().equals(corrected)) {
-            corrected = jumps.corrected();
-            reported = corrected.below(datedMicros + 1);
-            reportedMicros = nowMicros - 1;
-        } else if (reported.toMicros() > nowMicros) {
-            // This mark lies below those writes too, which the archive sees by itself.
-            reported = reported.below(reportedMicros);
-        }
-        return new Dating(nowMicros, reported.isEmpty() ? doubt : reported);
+        return jumps == null ? Dating.NONE : new Dating(nowMicros, jumps.doubtAt(nowMicros));
     }
 
-    /** Earlier leaders may have written up to now, by clocks that were as wrong as this one. */
     void beginLeadership() {
         settle(host.maySettleMicros());
-        long nowMicros = nowMicros();
-        ClockJumps jumps = host.clockJumps();
-        datedMicros =
-                Math.max(datedMicros, jumps == null ? nowMicros : jumps.beginLeadership(nowMicros));
-        corrected = Doubt.NONE;
     }
 
     /** Returns whether only a clock that was ahead can have given this time. */

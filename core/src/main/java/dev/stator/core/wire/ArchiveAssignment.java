@@ -20,6 +20,7 @@ import java.util.List;
  * @param acceptedLosses the tables whose {@link ArchivedMoments#losses} the operator gives up
  * @param needs one for each epoch that the cluster has left, wherever that lies
  * @param demanded the tables of the demand that is under way, whose marks go into the next manifest
+ * @param confirmedMillis when an operator has last said that the clocks are right, or zero
  */
 public record ArchiveAssignment(
         Claim claim,
@@ -31,7 +32,8 @@ public record ArchiveAssignment(
         int level,
         List<TableId> acceptedLosses,
         List<Need> needs,
-        List<TableId> demanded) {
+        List<TableId> demanded,
+        long confirmedMillis) {
     public ArchiveAssignment {
         demanded = List.copyOf(demanded);
         vouched = List.copyOf(vouched);
@@ -54,15 +56,13 @@ public record ArchiveAssignment(
      *     tells its status, and writes and deletes nothing
      * @param retentionMillis the time by which things expired in the epoch before, or zero. A new
      *     epoch goes on from it
-     * @param doubtedMillis writes before this time may be stamped too early
      */
     public record Claim(
             long epoch,
             long token,
             List<Long> knownTokens,
             boolean isConfirmed,
-            long retentionMillis,
-            long doubtedMillis) {
+            long retentionMillis) {
         public Claim {
             knownTokens = List.copyOf(knownTokens);
         }

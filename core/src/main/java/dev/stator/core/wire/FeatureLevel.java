@@ -219,6 +219,9 @@ public final class FeatureLevel {
     /** The streams of a deleted table say that its replicas have logged where they end. */
     public static final int STREAM_ENDS = 11;
 
+    /** A leader whose wall clock differs from most others dates its entries by theirs. */
+    public static final int AGREED_TIME = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

@@ -1,6 +1,5 @@
 package dev.stator.core.node;
 
-import dev.stator.core.format.ClockState;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
@@ -344,11 +343,6 @@ final class ModelNode implements PlainShardPort {
         @Override
         public long monotonicMicros() {
             return wallClockMillis() * 1000;
-        }
-
-        @Override
-        public ClockState clockAtStart() {
-            return ClockState.NONE;
         }
 
         @Override

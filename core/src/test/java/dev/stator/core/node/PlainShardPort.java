@@ -6,7 +6,6 @@ import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
@@ -99,8 +98,8 @@ public interface PlainShardPort extends ShardPort {
     }
 
     @Override
-    default ClockDispute clockDispute() {
-        return ClockDispute.NONE;
+    default long disputedMillis() {
+        return 0;
     }
 
     @Override

@@ -5,7 +5,7 @@ import static dev.stator.core.partition.Requests.key;
 import static dev.stator.core.partition.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.format.ClockState;
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.Dating.Doubt;
@@ -15,9 +15,7 @@ import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.codec.BinaryReader;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,22 +31,19 @@ class DatingTest {
     private final LeaderFixture leader = new LeaderFixture();
     private final ScriptedHost host = leader.host;
     private long rightMicros = START;
-    private ClockDispute dispute = ClockDispute.NONE;
+    private long disputedMicros;
 
     @BeforeEach
     void setClock() {
         pass(0, 0);
-        start(0, ClockState.NONE);
-    }
-
-    private void start(long settleLagMicros, ClockState past) {
         host.clockJumps =
                 new ClockJumps(
-                        () -> host.wallClockMillis * 1000,
-                        () -> rightMicros,
-                        () -> dispute,
-                        settleLagMicros,
-                        past);
+                        () -> host.wallClockMillis * 1000, () -> rightMicros, () -> disputedMicros);
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    private Doubt doubtOfMark() {
+        return leader.partition.datingOfMark().doubt();
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -80,7 +75,9 @@ class DatingTest {
         assertThat(datingOf(put("a", 2)).doubt())
                 .isEqualTo(new Doubt(rightMicros, rightMicros + HOUR, true));
         pass(SECOND, 0);
-        assertThat(datingOf(put("a", 3))).isEqualTo(new Dating(rightMicros, Doubt.NONE));
+        assertThat(datingOf(put("a", 3)))
+                .isEqualTo(new Dating(rightMicros, new Doubt(START + SECOND, rightMicros, true)));
+        pass(300 * SECOND, 0);
         assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
     }
 
@@ -96,188 +93,73 @@ class DatingTest {
     }
 
     @Test
-    void aShortJumpIsDoubtedForAMinuteAndAgainWhenItIsTakenBack() {
+    void aJumpAheadDoubtsTheSkippedTimeForFiveMinutes() {
         pass(SECOND, 5 * SECOND);
-        assertThat(datingOf(put("a", 1)).doubt())
-                .isEqualTo(new Doubt(START + SECOND, START + 6 * SECOND, false));
-        pass(2 * HOUR, 5 * SECOND);
-        assertThat(datingOf(put("a", 2))).isEqualTo(Dating.NONE);
-        long stamped = rightMicros + 5 * SECOND;
-        pass(30 * SECOND, 0);
-        for (int mark = 0; mark < 4; mark++) {
-            assertThat(leader.partition.datingOfMark(rightMicros).doubt())
-                    .isEqualTo(new Doubt(START + SECOND, stamped + 1, false));
-            pass(30 * SECOND, 0);
-        }
-        assertThat(leader.partition.datingOfMark(rightMicros))
-                .isEqualTo(new Dating(rightMicros, Doubt.NONE));
-    }
+        Doubt skipped = new Doubt(START + SECOND, START + 6 * SECOND, false);
+        assertThat(datingOf(put("a", 1)).doubt()).isEqualTo(skipped);
+        pass(299 * SECOND, 5 * SECOND);
+        assertThat(doubtOfMark()).isEqualTo(skipped);
 
-    @Test
-    void laterMarksDoNotProlongTheGapThatTheFirstHasEnded() {
-        pass(0, HOUR);
-        leader.call(put("a", 1));
-        pass(100 * SECOND, 0);
-        long firstMicros = rightMicros;
-        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
-                .isEqualTo(new Doubt(START, START + HOUR + 1, false));
-        pass(30 * SECOND, 0);
-        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
-                .isEqualTo(new Doubt(START, firstMicros - 1, false));
-    }
+        pass(SECOND, 5 * SECOND);
 
-    @Test
-    void aNewLeaderDoubtsTheWritesOfItsPredecessors() {
-        pass(10 * SECOND, -3 * SECOND);
-        leader.partition.stopLeading();
-        leader.lead();
-        pass(10 * SECOND, -3 * SECOND);
-        assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND, false));
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {-22, -18})
-    void aSecondStepOfACorrectionKeepsTheDoubtOfTheFirst(long seconds) {
-        pass(100 * SECOND, 0);
-        leader.call(put("a", 1));
-        pass(0, -20 * SECOND);
-        leader.call(put("b", 1));
-        pass(SECOND, seconds * SECOND);
-        Doubt doubt = leader.partition.datingOfMark(START).doubt();
-        assertThat(doubt.fromMicros()).isLessThanOrEqualTo(START - 20 * SECOND);
-        assertThat(doubt.toMicros()).isEqualTo(START + 100 * SECOND);
-    }
-
-    @Test
-    void aClockThatIsSetBackMayHaveBeenAheadSinceTheStart() {
-        pass(10 * SECOND, 0);
-        leader.call(put("a", 1));
-        pass(10 * SECOND, -3 * SECOND);
-        assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND + 1, false));
-    }
-
-    @Test
-    void aNodeOfAClusterDoubtsThePastOnlyIfItGoesOnLeading() {
-        start(60 * SECOND, ClockState.NONE);
-        leader.call(put("a", 1));
-        pass(10 * SECOND, -3 * SECOND);
-        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
-        pass(15 * SECOND, -3 * SECOND);
-        assertThat(leader.partition.datingOfMark(START).doubt().isEmpty()).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {2 * SECOND, -2 * SECOND})
-    void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfTheOnlyOtherNode(long offMicros) {
-        dispute = dispute.goesOn(offMicros, START);
-        long other = START - offMicros;
-        assertThat(datingOf(put("a", 1)).doubt())
-                .isEqualTo(new Doubt(Math.min(START, other), Math.max(START, other), false));
-        dispute = ClockDispute.NONE;
         assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
     }
 
     @Test
-    void aComparisonFromBeforeAJumpBackDoubtsNothing() {
-        start(60 * SECOND, ClockState.NONE);
-        pass(SECOND, 600 * SECOND);
+    void aJumpThatIsUndoneDoubtsNoEarlierTime() {
+        pass(SECOND, 5 * SECOND);
         leader.call(put("a", 1));
-        dispute = dispute.goesOn(600 * SECOND, START);
+        pass(100 * SECOND, 0);
+
+        assertThat(doubtOfMark()).isEqualTo(new Doubt(START + SECOND, START + 106 * SECOND, false));
+    }
+
+    @Test
+    void aClockThatIsSetBackInStepsMayHaveBeenAheadForAnHour() {
+        pass(10 * SECOND, -3 * SECOND);
+        assertThat(doubtOfMark())
+                .isEqualTo(new Doubt(START + 7 * SECOND - HOUR, START + 10 * SECOND, false));
+        pass(SECOND, -8 * SECOND);
+        assertThat(doubtOfMark())
+                .isEqualTo(new Doubt(START + 3 * SECOND - HOUR, START + 10 * SECOND, false));
+    }
+
+    @Test
+    void aLongJumpBackIsLeftToTheArchiveAndItsEndSkipsNothingThatALogHas() {
+        pass(SECOND, -HOUR);
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        pass(SECOND, 0);
+        assertThat(doubtOfMark()).isEqualTo(new Doubt(rightMicros - HOUR, rightMicros, true));
+    }
+
+    @Test
+    void aCorrectionLongAfterTheLastLeadershipLeavesNoDoubt() {
+        pass(HOUR, -3 * SECOND);
+
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @Test
+    void whatAClockDoesWhileNothingIsLedLeavesNoDoubt() {
+        leader.partition.stopLeading();
+        pass(SECOND, -3 * SECOND);
+        pass(SECOND, 0);
+        leader.lead();
+
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2 * SECOND, -2 * SECOND, HOUR, -HOUR})
+    void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfHalfTheNodes(long offMicros) {
+        disputedMicros = offMicros;
+        pass(SECOND, 0);
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(Doubt.between(rightMicros, rightMicros + offMicros));
+
+        disputedMicros = 0;
         pass(SECOND, 0);
         assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
-    }
-
-    @Test
-    void aJumpAheadIsDoubtedAlsoIfItUndoesAnEarlierJump() {
-        start(60 * SECOND, ClockState.NONE);
-        pass(SECOND, -3 * SECOND);
-        leader.call(put("a", 1));
-        pass(600 * SECOND, 0);
-        assertThat(datingOf(put("b", 1)).doubt())
-                .isEqualTo(new Doubt(rightMicros - 3 * SECOND, rightMicros, false));
-    }
-
-    /** The clock of this node ends so far ahead of that of the test, as do the others. */
-    private Doubt doubtAfterADisputeOfTenMinutes(long firstAheadMicros, long lastAheadMicros) {
-        start(60 * SECOND, ClockState.NONE);
-        pass(10 * SECOND, firstAheadMicros);
-        leader.call(put("a", 1));
-        leader.partition.stopLeading();
-        dispute = dispute.goesOn(-3 * SECOND, rightMicros + firstAheadMicros);
-        pass(600 * SECOND, lastAheadMicros);
-        dispute = dispute.endedAt(rightMicros + lastAheadMicros);
-        leader.lead();
-        pass(30 * SECOND, lastAheadMicros);
-        return leader.partition.datingOfMark(START).doubt();
-    }
-
-    @Test
-    void aNodeDoubtsTheTimeInWhichTheOthersWereAheadOnceTheyAreSetBack() {
-        assertThat(doubtAfterADisputeOfTenMinutes(0, 0))
-                .isEqualTo(new Doubt(START + 10 * SECOND, START + 618 * SECOND, false));
-    }
-
-    @Test
-    void aDisputeOfDaysCostsAnHour() {
-        dispute = dispute.goesOn(-3 * SECOND, START - 50 * HOUR).endedAt(START);
-        leader.partition.stopLeading();
-        leader.lead();
-        assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(new Doubt(START - HOUR, START + 3 * SECOND, false));
-    }
-
-    @Test
-    void aNodeThatWasCorrectedFirstTellsOfItOnceTheOthersHaveFollowed() {
-        assertThat(doubtAfterADisputeOfTenMinutes(-3 * SECOND, -3 * SECOND))
-                .isEqualTo(new Doubt(START - 3 * SECOND, START + 615 * SECOND, false));
-    }
-
-    @Test
-    void aNodeThatWasBehindAloneDoubtsNoWriteOfTheOthers() {
-        assertThat(doubtAfterADisputeOfTenMinutes(0, 3 * SECOND)).isEqualTo(Doubt.NONE);
-    }
-
-    private void restart(long downMicros, long aheadMicros, UnaryOperator<ClockState> kept) {
-        ClockState past = kept.apply(Objects.requireNonNull(host.clockJumps).state());
-        leader.partition.stopLeading();
-        pass(downMicros, aheadMicros);
-        start(0, past);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {8 * SECOND, 2 * HOUR})
-    void aClockThatIsSetBackBetweenTwoRunsMayHaveBeenAheadInTheFirst(long micros) {
-        pass(3 * HOUR, 0);
-        restart(5 * HOUR, -micros, past -> past);
-        pass(5 * 60 * SECOND, -micros);
-        leader.lead();
-        assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(
-                        new Doubt(
-                                START + 2 * HOUR - micros, START + 3 * HOUR + 120 * SECOND, false));
-    }
-
-    @Test
-    void aStartFarInThePastDoubtsNoMomentOfTheEarlierRun() {
-        pass(3 * HOUR, 0);
-        restart(HOUR, -50 * HOUR, past -> past);
-        leader.lead();
-        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
-    }
-
-    @Test
-    void aCorrectionIsToldAfterARebootUnlessThereWasTimeBefore() {
-        pass(10 * SECOND, -3 * SECOND);
-        restart(HOUR, -3 * SECOND, ClockState::afterReboot);
-        leader.lead();
-        assertThat(leader.partition.datingOfMark(START).doubt())
-                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND, false));
-        pass(120 * SECOND, -3 * SECOND);
-        restart(SECOND, -3 * SECOND, past -> past);
-        leader.lead();
-        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.vector.VectorCache;
 import dev.stator.core.wire.FeatureLevel;

@@ -2,6 +2,7 @@ package dev.stator.core.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;

@@ -42,6 +42,16 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
                 new LossListing(new Losses(0, 0, 0, List.of()), true);
     }
 
+    /** Says that the clocks are right now, so that the archive gives up the later times it has. */
+    @Tag(value = 190, since = 11)
+    record ConfirmClock() implements ControlCall<ClockConfirmed> {}
+
+    /**
+     * @param time the cluster's
+     */
+    @Tag(190)
+    record ClockConfirmed(Instant time) implements Answer {}
+
     /** Asks what an operator should know, although it leaves the cluster healthy. */
     @Tag(value = 160, since = 10)
     record ListRemarks() implements ControlCall<Remarks> {}

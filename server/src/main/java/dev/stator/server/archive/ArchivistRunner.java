@@ -9,6 +9,7 @@ import dev.stator.storage.archive.fold.ArchivistOptions;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * A bug in the archivist does not stop the node, because it would then stop each successor too. It
  * is reported, and a new archivist begins from the latest manifest.
  */
-final class ArchivistRunner implements AutoCloseable {
+public final class ArchivistRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ArchivistRunner.class);
 
     private static final long IDLE_MILLIS = 1_000;
@@ -35,6 +36,7 @@ final class ArchivistRunner implements AutoCloseable {
     private final ArchiveAccess access;
     private final ArchivistOptions options;
     private final StepThread thread;
+    private final LongSupplier wallMillis;
     private volatile @Nullable ArchiveAssignment assignment;
     private volatile Optional<ArchiveStatus> status = Optional.empty();
 
@@ -47,8 +49,13 @@ final class ArchivistRunner implements AutoCloseable {
     private long restartAtNanos = System.nanoTime();
     private String lastError = "";
 
-    ArchivistRunner(
-            String node, ArchiveAccess access, long memoryBytes, DoubleSupplier clientLoad) {
+    public ArchivistRunner(
+            String node,
+            ArchiveAccess access,
+            long memoryBytes,
+            DoubleSupplier clientLoad,
+            LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
         this.access = access;
         this.fitness = new StoreFitness(access.probe(), access.cluster());
         long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
@@ -104,7 +111,7 @@ final class ArchivistRunner implements AutoCloseable {
                                 access.cluster().toString(),
                                 options);
             }
-            long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+            long nowMicros = TimeUnit.MILLISECONDS.toMicros(wallMillis.getAsLong());
             boolean hasMore = archivist.step(present, nowMicros, System.nanoTime());
             ArchiveStatus told = archivist.status();
             if (present.level() >= FeatureLevel.STORE_PROBE && told.lastError().isEmpty()) {

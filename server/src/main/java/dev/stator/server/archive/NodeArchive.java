@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -36,16 +35,14 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
      * @param reports returns the spool's state, on any thread
      */
     public NodeArchive(
-            String node,
             ArchiveAccess access,
-            long archivistBytes,
-            DoubleSupplier clientLoad,
+            ArchivistRunner archivist,
             Consumer<ArchiveOrders> orders,
             Supplier<ArchiveReport> reports) {
         this.access = access;
         this.orders = orders;
         this.reports = reports;
-        this.archivist = new ArchivistRunner(node, access, archivistBytes, clientLoad);
+        this.archivist = archivist;
     }
 
     @Override

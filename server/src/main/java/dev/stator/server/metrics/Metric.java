@@ -332,6 +332,10 @@ public enum Metric {
             GAUGE,
             "stator_archive_open_findings{node}",
             "Unresolved problems that were found in the archive. Only the node that maintains the archive reports it."),
+    ARCHIVE_CLOCK_GAP_OPEN(
+            GAUGE,
+            "stator_archive_clock_gap_open{node}",
+            "1 while a recovery window ends at a wrong clock. Only the node that maintains the archive reports it."),
     ARCHIVE_LOST_BACKUPS(
             GAUGE,
             "stator_archive_lost_backups{node}",

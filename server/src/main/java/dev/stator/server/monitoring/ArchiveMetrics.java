@@ -50,6 +50,14 @@ public final class ArchiveMetrics {
             all.add(Metric.ARCHIVE_STORED_BYTES, status.manifest().storedBytes(), node);
             all.add(Metric.ARCHIVE_GAPS, gaps, node);
             all.add(Metric.ARCHIVE_OPEN_FINDINGS, open, node);
+            all.add(
+                    Metric.ARCHIVE_CLOCK_GAP_OPEN,
+                    status.findings().stream()
+                            .anyMatch(each ->
+                                    each.isOpen()
+                                            && each.kind()
+                                                    == ArchiveStatus.Finding.Kind.LATE_WRITE),
+                    node);
         });
     }
 

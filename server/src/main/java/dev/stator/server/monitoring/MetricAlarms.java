@@ -75,6 +75,11 @@ final class MetricAlarms {
                             Metric.ARCHIVE_FAILING,
                             value -> value > 0,
                             "the node cannot use the object store"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_CLOCK_GAP,
+                            Metric.ARCHIVE_CLOCK_GAP_OPEN,
+                            value -> value > 0,
+                            "there are no new restore points because of a wrong clock; once the clocks are right, run 'stator admin confirm-clock'"),
                     Rule.ofAny(
                             AlarmKind.ARCHIVE_FINDING,
                             Metric.ARCHIVE_OPEN_FINDINGS,

@@ -20,6 +20,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.archive.ArchiveAccess;
+import dev.stator.server.archive.ArchivistRunner;
 import dev.stator.server.archive.NodeArchive;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.runtime.ClusterNews;
@@ -184,10 +185,13 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private NodeArchive openArchive(ArchiveAccess access) {
         NodeWitness witness = scrub.witness().orElseThrow();
         return new NodeArchive(
-                plan.name(),
                 access,
-                plan.memory().archivistBytes(),
-                () -> ShardRunner.clientLoad(shards),
+                new ArchivistRunner(
+                        plan.name(),
+                        access,
+                        plan.memory().archivistBytes(),
+                        () -> ShardRunner.clientLoad(shards),
+                        plan.news()::agreedMillis),
                 orders -> {
                     spool.ifPresent(own -> own.obey(orders));
                     witness.obey(orders);

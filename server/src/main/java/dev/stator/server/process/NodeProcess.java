@@ -1,6 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -146,7 +145,10 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
 
     NodeProcess(NodeConfig config, int processors) throws StartException, InterruptedException {
-        this(config, processors, new WallClocks());
+        this(
+                config,
+                processors,
+                new WallClocks(System::currentTimeMillis, MonotonicClock.ofAnyThread()));
     }
 
     NodeProcess(NodeConfig config, int processors, WallClocks clocks)
@@ -556,8 +558,18 @@ final class NodeProcess implements RunningServer {
         }
 
         @Override
-        public ClockDispute clockDispute() {
-            return clocks.dispute();
+        public long agreedMillis() {
+            return clocks.agreedMillis();
+        }
+
+        @Override
+        public long leaderMillis() {
+            return clocks.leaderMillis(levels.inForce());
+        }
+
+        @Override
+        public long disputedMillis() {
+            return clocks.disputedMillis(levels.inForce());
         }
 
         @Override

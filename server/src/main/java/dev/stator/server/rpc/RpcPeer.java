@@ -1,5 +1,6 @@
 package dev.stator.server.rpc;
 
+import dev.stator.core.clock.ClockComparison;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -417,9 +418,9 @@ final class RpcPeer {
                                                     Frames.of(
                                                             ctx.alloc(),
                                                             Frames.ALIVE,
-                                                            io.clocks().word())),
+                                                            io.clocks().word(opening.to()))),
                                     0,
-                                    WallClocks.TELL_EVERY_MILLIS,
+                                    ClockComparison.SEND_EVERY_MILLIS,
                                     TimeUnit.MILLISECONDS);
             stopTelling = () -> telling.cancel(false);
         }

@@ -1,6 +1,6 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.partition.ClockDispute;
+import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import java.util.function.IntConsumer;
@@ -13,7 +13,14 @@ public interface ClusterNews {
     /** Whether the node may lead groups: not while its wall clock is wrong. */
     boolean mayLead();
 
-    ClockDispute clockDispute();
+    /** The wall clock, or the time of most nodes where those differ from it. */
+    long agreedMillis();
+
+    /** See {@link ShardPort#wallClockMillis}. */
+    long leaderMillis();
+
+    /** See {@link ShardPort#disputedMillis}. */
+    long disputedMillis();
 
     /** Whether the node fails its canaries, so that others should lead where they can. */
     boolean isWithdrawn();
@@ -35,8 +42,18 @@ public interface ClusterNews {
         }
 
         @Override
-        public ClockDispute clockDispute() {
-            return ClockDispute.NONE;
+        public long agreedMillis() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
+        public long leaderMillis() {
+            return agreedMillis();
+        }
+
+        @Override
+        public long disputedMillis() {
+            return 0;
         }
 
         @Override

@@ -43,6 +43,7 @@ public final class ControlRunner implements EventLoop.Owner {
     private static final int PARTITIONS_MAX = 8_192;
 
     private final EventLoop loop;
+    private final ClusterNews news;
     private final long incomingBytesMax;
     private final MemDs memDs;
     private final AutoAdmin admin;
@@ -61,6 +62,7 @@ public final class ControlRunner implements EventLoop.Owner {
             OwnReplicas replicas,
             Optional<ArchivePort> archive) {
         this.loop = loop;
+        this.news = plan.news();
         this.usage = usage;
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
         this.changes = new GroupChanges(plan.founders());
@@ -231,22 +233,21 @@ public final class ControlRunner implements EventLoop.Owner {
 
     public void deliverToAdmin(Envelope envelope, int wireBytes) {
         loop.offer(
-                () -> runningAdmin().receive(envelope, loop.nowNanos(), System.currentTimeMillis()),
+                () -> runningAdmin().receive(envelope, loop.nowNanos(), news.agreedMillis()),
                 wireBytes,
                 incomingBytesMax);
     }
 
     /** Another node of this process does not run. */
     public void stopped(NodeId node) {
-        loop.execute(
-                () -> runningAdmin().stopped(node, loop.nowNanos(), System.currentTimeMillis()));
+        loop.execute(() -> runningAdmin().stopped(node, loop.nowNanos(), news.agreedMillis()));
     }
 
     public void systemLeadership(boolean leads, long ballotRound) {
         loop.execute(() ->
                 runningAdmin()
                         .systemLeadership(
-                                ballotRound, leads, loop.nowNanos(), System.currentTimeMillis()));
+                                ballotRound, leads, loop.nowNanos(), news.agreedMillis()));
     }
 
     @Override
@@ -255,7 +256,7 @@ public final class ControlRunner implements EventLoop.Owner {
     @Override
     public void onTick(long nowNanos) {
         memDs.tick(nowNanos);
-        runningAdmin().tick(nowNanos, System.currentTimeMillis());
+        runningAdmin().tick(nowNanos, news.agreedMillis());
     }
 
     @Override

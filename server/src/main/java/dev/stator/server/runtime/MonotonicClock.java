@@ -7,6 +7,7 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,15 @@ public final class MonotonicClock {
     private static final @Nullable MethodHandle CLOCK_GETTIME =
             isLinux() ? linkClockGettime() : null;
 
+    private static final ThreadLocal<MonotonicClock> OF_THREAD =
+            ThreadLocal.withInitial(MonotonicClock::new);
+
     private final MemorySegment timespec = Arena.ofAuto().allocate(TIMESPEC);
+
+    /** Returns the clock for all platform threads. */
+    public static LongSupplier ofAnyThread() {
+        return () -> OF_THREAD.get().nanos();
+    }
 
     private static boolean isLinux() {
         return System.getProperty("os.name", "").startsWith("Linux");

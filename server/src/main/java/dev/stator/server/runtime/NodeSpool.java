@@ -1,6 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.format.ClockState;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
@@ -8,7 +7,6 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.StepThread;
 import dev.stator.storage.archive.layer.Epoch;
-import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.archive.spool.PlaceCheck;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
@@ -16,7 +14,6 @@ import dev.stator.storage.archive.spool.SpoolOptions;
 import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.disk.Disk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -46,8 +43,7 @@ public final class NodeSpool implements AutoCloseable {
     private final Uploader uploader;
     private final PlaceCheck place;
     private final StepThread uploads;
-    private final ClockFile clock;
-    private final StepThread clockWatch;
+    private final ClusterNews news;
 
     /**
      * Holds one write at most, and one flush for each replica. Its thread starts with the first.
@@ -66,6 +62,7 @@ public final class NodeSpool implements AutoCloseable {
             List<? extends Uploader.Shard> shards) {
         ArchiveAccess archive = plan.archive().orElseThrow();
         this.name = plan.name();
+        this.news = plan.news();
         this.directory = directory;
         this.featureLevel = featureLevel;
         this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
@@ -84,17 +81,6 @@ public final class NodeSpool implements AutoCloseable {
                         this::upload,
                         cause -> LOG.error("{} uploads nothing more to the archive", name, cause));
         Host host = new Host();
-        this.clock =
-                new ClockFile(
-                        directory.dataDirectory(),
-                        MachineBoot.present(),
-                        () -> TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()),
-                        host::lost);
-        this.clockWatch =
-                new StepThread(
-                        name + "-clock",
-                        this::watchClock,
-                        cause -> LOG.error("{} no longer records its clock", name, cause));
         this.spool = Spool.open(host, options(plan, archive, directory));
         Uploader.Setup setup =
                 new Uploader.Setup(
@@ -126,24 +112,6 @@ public final class NodeSpool implements AutoCloseable {
 
     public void start() {
         uploads.start();
-        clockWatch.start();
-    }
-
-    private long watchClock() throws IOException {
-        boolean mayStore = spool.isInUse() && featureLevel.getAsInt() >= FeatureLevel.DATINGS;
-        if (mayStore) {
-            directory.prepareWrites();
-        }
-        try {
-            clock.step(mayStore, spool.hasMarked());
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-        return ClockFile.STEP_MILLIS;
-    }
-
-    ClockState clockAtStart() {
-        return clock.atStart();
     }
 
     private long upload() throws IOException {
@@ -205,7 +173,7 @@ public final class NodeSpool implements AutoCloseable {
     @Override
     public void close() {
         uploads.close();
-        clockWatch.close();
+
         writer.shutdown();
         orLog(spool::close);
     }
@@ -233,7 +201,7 @@ public final class NodeSpool implements AutoCloseable {
 
         @Override
         public long wallClockMillis() {
-            return System.currentTimeMillis();
+            return news.leaderMillis();
         }
 
         @Override

@@ -17,7 +17,6 @@ import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.spool.Bases;
 import dev.stator.core.node.spool.Marks;
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
@@ -447,8 +446,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     @Override
-    public ClockDispute clockDispute() {
-        return node.news().clockDispute();
+    public long disputedMillis() {
+        return node.news().disputedMillis();
     }
 
     @Override
@@ -652,7 +651,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public long wallClockMillis() {
-        return System.currentTimeMillis();
+        return node.news().leaderMillis();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.format.ClockState;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
@@ -23,12 +22,7 @@ record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements S
 
     @Override
     public long monotonicMicros() {
-        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
-    }
-
-    @Override
-    public ClockState clockAtStart() {
-        return spool.clockAtStart();
+        return TimeUnit.NANOSECONDS.toMicros(MonotonicClock.ofAnyThread().getAsLong());
     }
 
     @Override

@@ -21,13 +21,8 @@ public record SpoolDirectory(
                 : Optional.empty();
     }
 
-    /** Records the feature level, which comes before anything of that level. */
-    void prepareWrites() throws IOException {
-        room.withoutWaiting().prepareWrites();
-    }
-
     Disk create() throws IOException {
-        prepareWrites();
+        room.withoutWaiting().prepareWrites(); // The feature level is recorded first.
         return dataDirectory.subdirectory(NAME);
     }
 

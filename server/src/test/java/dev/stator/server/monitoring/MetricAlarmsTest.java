@@ -33,6 +33,7 @@ class MetricAlarmsTest {
                     archive_lag_seconds=301                              | ArchiveBehind
                     archive_lag_seconds=NaN archive_spool_age_seconds=300 | ''
                     archive_spool_age_seconds=301 archive_open_findings=1 | ArchiveBehind ArchiveFinding
+                    archive_clock_gap_open=1 | ArchiveClockGap
                     archive_lag_seconds=NaN archive_failing=1            | ArchiveFails
                     disk_size_bytes=100 disk_free_bytes=20               | ''
                     disk_size_bytes=100 disk_free_bytes=19               | DiskLow

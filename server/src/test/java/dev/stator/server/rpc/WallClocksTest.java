@@ -2,7 +2,6 @@ package dev.stator.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +25,10 @@ class WallClocksTest {
     /** A word in each direction, both so long on their way. */
     private void hear(NodeId node, long aheadMillis, long delayMillis) {
         WallClocks other = new WallClocks(() -> wallMillis + aheadMillis, () -> nanos);
-        byte[] its = other.word();
-        byte[] own = clocks.word();
+        byte[] its = other.word(B);
+        byte[] own = clocks.word(node);
         wallMillis += delayMillis;
+        nanos += TimeUnit.MILLISECONDS.toNanos(delayMillis);
         clocks.hear(node, its);
         clocks.hearAnswer(node, other.hear(new NodeId(0, 3), own));
     }
@@ -68,8 +68,33 @@ class WallClocksTest {
 
     @Test
     void aClockThatIsNearlyRightKeepsItsOwnTime() {
-        hear(A, 500);
-        hear(B, 500);
+        hear(A, 250);
+        hear(B, 250);
+
+        assertThat(clocks.agreedMillis()).isEqualTo(wallMillis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000, 300})
+    void aJumpOfThisClockAloneMovesNoLeadersTimeFromLevelElevenOn(long errorMillis) {
+        long rightMillis = wallMillis;
+        hear(A, 0);
+        hear(B, 0);
+
+        wallMillis += errorMillis;
+
+        assertThat(clocks.leaderMillis(11)).isEqualTo(rightMillis);
+        assertThat(clocks.disputedMillis(11)).isZero();
+        assertThat(clocks.leaderMillis(10)).isEqualTo(wallMillis);
+        assertThat(clocks.disputedMillis(10)).isEqualTo(errorMillis == 300 ? 0 : -errorMillis);
+    }
+
+    @Test
+    void aNodeThatHearsNobodyReturnsToItsOwnClock() {
+        hear(A, 9_000);
+        hear(B, 9_000);
+        nanos += TimeUnit.SECONDS.toNanos(15);
+
         assertThat(clocks.agreedMillis()).isEqualTo(wallMillis);
     }
 
@@ -84,28 +109,13 @@ class WallClocksTest {
     @Test
     void aClockIsDisputedUntilMostClocksConfirmIt() {
         hear(A, 500);
-        assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
+        assertThat(clocks.disputedMillis(11)).isZero();
         hear(A, -2_000);
         assertThat(clocks.isRight()).isTrue();
-        assertThat(clocks.dispute())
-                .isEqualTo(new ClockDispute(2_000_000, wallMillis * 1000, Long.MAX_VALUE));
-        hear(B, 0);
-        assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
-    }
+        assertThat(clocks.disputedMillis(11)).isEqualTo(-2_000);
 
-    @ParameterizedTest
-    @ValueSource(longs = {0, 499})
-    void aDisputeWithMostClocksIsRememberedIfOneWasSetAndNotSlewed(long leftMillis) {
-        long beganMicros = wallMillis * 1000;
-        hear(A, 600);
-        hear(B, 600);
-        wallMillis += 9_000;
-        hear(A, leftMillis);
-        assertThat(clocks.dispute())
-                .isEqualTo(
-                        leftMillis == 0
-                                ? new ClockDispute(-600_000, beganMicros, wallMillis * 1000)
-                                : ClockDispute.NONE);
+        hear(B, 0);
+        assertThat(clocks.disputedMillis(11)).isZero();
     }
 
     @Test
@@ -113,7 +123,7 @@ class WallClocksTest {
         for (int i = 0; i < 10; i++) {
             hear(A, 0, 3_000);
             hear(B, 0, 3_000);
-            assertThat(clocks.dispute()).isEqualTo(ClockDispute.NONE);
+            assertThat(clocks.disputedMillis(11)).isZero();
             assertThat(clocks.offMillis()).isZero();
         }
     }

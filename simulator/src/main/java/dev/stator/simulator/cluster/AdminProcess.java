@@ -181,14 +181,14 @@ final class AdminProcess {
         process.after(
                 process.node().clock().realNanos(TICK_NANOS),
                 () -> {
-                    admin.tick(process.clockNanos(), process.node().wallClockMillis());
+                    admin.tick(process.clockNanos(), process.clocks().agreedMillis());
                     process.memDs().tick(process.clockNanos());
                     start();
                 });
     }
 
     void receive(Envelope envelope) {
-        admin.receive(envelope, process.clockNanos(), process.node().wallClockMillis());
+        admin.receive(envelope, process.clockNanos(), process.clocks().agreedMillis());
     }
 
     /** Told by another thread of the node, and so after a while. */
@@ -200,6 +200,6 @@ final class AdminProcess {
                                 ballotRound,
                                 leads,
                                 process.clockNanos(),
-                                process.node().wallClockMillis()));
+                                process.clocks().agreedMillis()));
     }
 }

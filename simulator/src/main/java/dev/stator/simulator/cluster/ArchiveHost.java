@@ -6,7 +6,6 @@ import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.archive.spool.ClockFile;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -24,7 +23,7 @@ interface ArchiveHost extends ProcessTime {
 
     long wallClockMillis();
 
-    ClockFile.Boot boot();
+    ClockProcess clocks();
 
     /** Runs the action when the store has the batches given so far, and no later ones. */
     void afterBatches(Runnable action);

@@ -1,23 +1,11 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.node.port.ShardPort;
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 
 /** The part of a shard's port that the simulator does not run. */
 abstract class DeclinedShardPort implements ShardPort {
-    @Override
-    @NotSimulated
-    public final boolean mayLead() {
-        return true;
-    }
-
-    @Override
-    @NotSimulated
-    public final ClockDispute clockDispute() {
-        return ClockDispute.NONE;
-    }
 
     @Override
     @NotSimulated

@@ -25,7 +25,6 @@ import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.identity.RunHistory;
@@ -56,6 +55,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
 
     private final SimulatedNode node;
     private final NodeFiles files;
+    private final ClockProcess clocks;
 
     /**
      * Runs of other nodes that this one has let in, each as by a connection of its own. Never
@@ -92,6 +92,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
             throws IOException {
         this.node = node;
         this.files = files;
+        this.clocks = new ClockProcess(this);
         this.store = store;
         this.spool =
                 node.cluster().archive().map(given -> new SpoolProcess(this, files, given, shards));
@@ -287,6 +288,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
         memDs.become(node.known().nodes());
         archive.ifPresent(ArchiveProcess::start);
         spool.ifPresent(SpoolProcess::start);
+        archive.ifPresent(_ -> clocks.start());
         admin.start();
         router.start();
         triggers.ifPresent(TriggerProcess::start);
@@ -486,8 +488,8 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
     }
 
     @Override
-    public ClockFile.Boot boot() {
-        return node.boot();
+    public ClockProcess clocks() {
+        return clocks;
     }
 
     @Override

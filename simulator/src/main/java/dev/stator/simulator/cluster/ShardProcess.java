@@ -441,14 +441,14 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     private void keep(GroupId group, LogEntry entry) {
         watches.forEach(watch -> watch.kept(group, entry));
-        process.changes().give(group, entry, wallClockMillis());
+        process.changes().give(group, entry, process.wallClockMillis());
     }
 
     @Override
     public void logBegins(GroupId group, long lsn) {
         if (!forgetsLostChanges()) {
             watches.forEach(watch -> watch.keptFrom(group, lsn));
-            process.changes().begins(group, lsn, wallClockMillis());
+            process.changes().begins(group, lsn, process.wallClockMillis());
         }
     }
 
@@ -483,7 +483,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
         return process.backlog()
-                .filter(backlog -> backlog.keep(group, plant.kept(entries), wallClockMillis()))
+                .filter(backlog ->
+                        backlog.keep(group, plant.kept(entries), process.wallClockMillis()))
                 .isPresent();
     }
 
@@ -722,7 +723,17 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public long wallClockMillis() {
-        return process.node().wallClockMillis();
+        return process.clocks().leaderMillis();
+    }
+
+    @Override
+    public long disputedMillis() {
+        return process.clocks().disputedMillis();
+    }
+
+    @Override
+    public boolean mayLead() {
+        return process.clocks().mayLead();
     }
 
     @Override

@@ -112,6 +112,7 @@ public final class SimulatedCluster {
     private final NodeList founders;
     private RegionSetting region = RegionSetting.ALONE;
     private Throttling throttling = Throttling.OFF;
+    private int leadersLevel = FeatureLevel.HIGHEST;
     private int partitionsMax;
     private boolean filesFail = true;
     private boolean atEase;
@@ -223,7 +224,7 @@ public final class SimulatedCluster {
         archive = Optional.of(added);
     }
 
-    Optional<SimulatedArchive> archive() {
+    public Optional<SimulatedArchive> archive() {
         return archive;
     }
 
@@ -321,6 +322,17 @@ public final class SimulatedCluster {
             throw new IllegalArgumentException("no such node: " + id);
         }
         return node;
+    }
+
+    /**
+     * From now on leaders choose their time as at this feature level, unless a lower is in force.
+     */
+    public void dateAsAt(int level) {
+        leadersLevel = level;
+    }
+
+    int leadersLevel() {
+        return leadersLevel;
     }
 
     /** From now on a table and its indexes are split until they have so many partitions. */

@@ -90,6 +90,10 @@ public final class SimulatedNetwork {
         this.receiver = receiver;
     }
 
+    Latency latency() {
+        return conditions.latency();
+    }
+
     public void setConditions(NetworkConditions changed) {
         conditions = changed;
     }

@@ -26,7 +26,6 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
@@ -46,7 +45,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +85,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private final ForgottenGroups forgotten = new ForgottenGroups();
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
-    private long bootNanos;
+
     private long downSinceNanos;
     private long diskFullUntilNanos;
     private @Nullable NodeProcess process;
@@ -365,10 +363,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
     }
 
-    ClockFile.Boot boot() {
-        return new ClockFile.Boot(
-                Long.toString(bootNanos),
-                () -> TimeUnit.NANOSECONDS.toMicros(simulation().nowNanos() - bootNanos));
+    Optional<ClockProcess> clocks() {
+        return Optional.ofNullable(process).map(NodeProcess::clocks);
     }
 
     private NodeFiles openFiles() throws IOException {
@@ -420,7 +416,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         switch (kind) {
             case POWER -> {
                 simulation().happened(RareEvent.POWER_LOST);
-                bootNanos = simulation().nowNanos();
+
                 disk.crash(random);
             }
             case PROCESS -> {

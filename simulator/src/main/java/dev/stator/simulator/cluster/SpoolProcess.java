@@ -1,6 +1,5 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ClockState;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
@@ -8,7 +7,6 @@ import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.simulator.plant.WrongArchives;
-import dev.stator.storage.archive.spool.ClockFile;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
 import dev.stator.storage.archive.spool.SpoolOptions;
@@ -38,7 +36,6 @@ final class SpoolProcess {
     private final Spool spool;
     private final Uploader uploader;
     private final StepProcess uploads;
-    private final ClockFile clock;
 
     /**
      * @param shards a live list, which has all shards by the {@link #start}
@@ -54,12 +51,6 @@ final class SpoolProcess {
         this.uploads = new StepProcess(process, archive);
         this.random = process.simulation().split();
         Host host = new Host();
-        this.clock =
-                new ClockFile(
-                        files.directory(),
-                        process.boot(),
-                        () -> TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis()),
-                        host::lost);
         this.spool =
                 Spool.open(
                         host,
@@ -82,18 +73,6 @@ final class SpoolProcess {
 
     void start() {
         uploads.start(this::step);
-        watchClock();
-    }
-
-    private void watchClock() {
-        long nanos = TimeUnit.MILLISECONDS.toNanos(ClockFile.STEP_MILLIS);
-        try {
-            clock.step(
-                    spool.isInUse() && process.hasLevel(FeatureLevel.DATINGS), spool.hasMarked());
-        } catch (IOException e) {
-            nanos = RETRY_NANOS;
-        }
-        process.after(nanos, this::watchClock);
     }
 
     void obey(ArchiveOrders orders) {
@@ -126,7 +105,7 @@ final class SpoolProcess {
                         process.bug(),
                         spool,
                         () ->
-                                TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis())
+                                TimeUnit.MILLISECONDS.toMicros(process.clocks().leaderMillis())
                                         - settleLagMicros);
         return new SpoolPort() {
             @Override
@@ -137,11 +116,6 @@ final class SpoolProcess {
             @Override
             public long monotonicMicros() {
                 return TimeUnit.NANOSECONDS.toMicros(process.clockNanos());
-            }
-
-            @Override
-            public ClockState clockAtStart() {
-                return clock.atStart();
             }
 
             @Override
@@ -195,7 +169,7 @@ final class SpoolProcess {
 
         @Override
         public long wallClockMillis() {
-            return process.wallClockMillis();
+            return process.clocks().leaderMillis();
         }
 
         @Override

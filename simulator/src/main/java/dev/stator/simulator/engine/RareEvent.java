@@ -73,6 +73,7 @@ public enum RareEvent {
     CLUSTER_PARTED("a cluster falls into two parts of several machines each"),
 
     // Clocks
+    CLOCK_OUTVOTED("a node finds its wall clock far from most others"),
     CLOCK_AT_THE_BOUND("a clock runs as wrong as leases tolerate"),
     CLOCK_BEYOND_THE_BOUND("a clock runs more wrong than leases tolerate"),
     CLOCK_JUMPED("the clock that leases run on jumps"),

@@ -53,6 +53,9 @@ final class Machines {
             node.disarm();
             node.fillDiskUntil(0);
             node.wallClock().setErrorMillis(0);
+            if (cluster.archive().isPresent()) { // Its nodes lead only while their clocks agree.
+                node.wallClock().setSkewMillis(0);
+            }
             if (clocksToo) {
                 node.clock().setRate(1);
             }

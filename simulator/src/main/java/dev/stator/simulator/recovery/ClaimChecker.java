@@ -3,7 +3,6 @@ package dev.stator.simulator.recovery;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.BrokenPromise.Rule;
@@ -108,34 +107,24 @@ final class ClaimChecker {
             }
         }
         for (Moment moment : promises.moments) {
-            Optional<String> failure = failureOf(moment);
+            Optional<String> failure = restores.failureOf(moment);
             if (failure.isPresent() && !tenureOf(api.archive()).equals(tenureOf(listing))) {
                 // A new tenure withholds a damaged earlier epoch until its own check has ended.
                 listing = api.archive();
                 losses = api.losses();
-                failure = failureOf(moment);
+                failure = restores.failureOf(moment);
             }
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
-            boolean mayBeRefused = promises.mayBeRefused(moment, api.nowMillis());
+
             boolean isReported = moment.isAmong(losses);
-            failure.filter(why -> !(mayBeRefused && why.contains(ArchivedMoments.WRONG_CLOCK)))
-                    .ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
+            failure.ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
         }
         for (Table table : promises.tables) {
             checkWindow(table, listing);
         }
         return lost;
-    }
-
-    /** The gap of a corrected clock may grow over a moment, if the window then shows that. */
-    private Optional<String> failureOf(Moment moment) {
-        return restores.failureOf(moment)
-                .filter(why ->
-                        !(why.contains(ArchivedMoments.WRONG_CLOCK)
-                                && promises.followsCorrection(moment)
-                                && !isInWindow(moment, api.archive())));
     }
 
     private static String reported(String loss, boolean isReported) {
@@ -195,7 +184,7 @@ final class ClaimChecker {
     /** Restores a moment. That may fail only if the window lacks it. */
     void check(Moment moment) {
         boolean isClaimed = isInWindow(moment, api.archive());
-        Optional<String> failure = failureOf(moment);
+        Optional<String> failure = restores.failureOf(moment);
         if (isClaimed && !site.hasBoundTaken(moment)) {
             demand(moment + " is in its window", failure);
         }
@@ -210,6 +199,19 @@ final class ClaimChecker {
             addBackup();
             addMoment();
         }
+    }
+
+    /** Deletes a table, awaits its system backup, and creates another. */
+    void replaceTable(Runnable afterDeletion) {
+        Table table = site.any(promises.tables);
+        long deletedMillis = api.nowMillis();
+        site.delete(table);
+        afterDeletion.run();
+        site.awaitSystemBackup(table, deletedMillis);
+        site.createTable();
+        site.writer.burst(Writer.BURST);
+        renew();
+        promises.expire(api.nowMillis());
     }
 
     private void addMoment() {

@@ -5,13 +5,9 @@ import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
-import dev.stator.model.admin.ControlCall.AcceptLoss;
-import dev.stator.model.error.ApiError;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
-import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.SimulatedObjectStore.Conditions;
 import dev.stator.simulator.cluster.SimulatedPlace;
@@ -20,10 +16,8 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
-import dev.stator.simulator.recovery.Promises.Table;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +28,6 @@ import java.util.stream.Stream;
 
 /** Brings incidents upon one cluster. After each, all objects are back and all clocks are right. */
 final class Incidents {
-    private static final int BURST = 30;
     private static final int DAMAGED_MAX = 3;
 
     private static final int SLEEP_HOURS_MIN = 12;
@@ -48,21 +41,12 @@ final class Incidents {
     /** The archivist takes an object for damaged after five minutes. */
     private static final Duration FAILING = Duration.ofMinutes(6);
 
-    private static final List<Duration> CLOCK_ERRORS =
-            List.of(
-                    Duration.ofMinutes(2),
-                    Duration.ofHours(1),
-                    Duration.ofDays(40),
-                    Duration.ofDays(365));
-
-    private static final List<Duration> RUN_AHEAD_ERRORS =
-            List.of(Duration.ofSeconds(8), Duration.ofMinutes(2), Duration.ofMinutes(20));
-
     private final Site site;
     private final Api api;
     private final SplittableRandom random;
     private final ClaimChecker claims;
     private final Restores restores;
+    private final ClockIncidents clocks;
     private boolean wasCopied;
 
     Incidents(Site site) {
@@ -71,6 +55,7 @@ final class Incidents {
         this.random = site.random;
         this.claims = new ClaimChecker(site);
         this.restores = new Restores(site);
+        this.clocks = new ClockIncidents(site);
     }
 
     /**
@@ -78,10 +63,10 @@ final class Incidents {
      * on.
      */
     Incidents run(Incident incident) {
-        site.writer.burst(BURST);
+        site.writer.burst(Writer.BURST);
         claims.renew();
         if (random.nextInt(4) == 0) {
-            replaceTable(() -> {});
+            claims.replaceTable(() -> {});
         }
         site.note("incident " + incident);
         Incidents next = this;
@@ -91,10 +76,10 @@ final class Incidents {
             case FAILING_OBJECT -> failingObject();
             case ACCEPTED_LOSS -> acceptedLoss();
             case OUTAGE -> outage();
-            case CLOCK_AHEAD -> wrongClock(site.any(CLOCK_ERRORS));
-            case RUN_BEHIND -> runBehind();
-            case RUN_AHEAD -> runAhead();
-            case CLOCK_BEHIND -> wrongClock(site.any(CLOCK_ERRORS).negated());
+            case CLOCK_AHEAD -> clocks.jump(true);
+            case RUN_BEHIND -> clocks.runBehind();
+            case RUN_AHEAD -> clocks.runAhead();
+            case CLOCK_BEHIND -> clocks.jump(false);
             case COPY_FIRST -> copy(true).stop();
             case COPY_SECOND -> copy(false).stop();
             case WRONG_PLACE -> wrongPlace();
@@ -109,18 +94,6 @@ final class Incidents {
         next.claims.renew();
         next.claims.checkWhole();
         return next;
-    }
-
-    private void replaceTable(Runnable afterDeletion) {
-        Table table = site.any(site.promises.tables);
-        long deletedMillis = api.nowMillis();
-        site.delete(table);
-        afterDeletion.run();
-        site.awaitSystemBackup(table, deletedMillis);
-        site.createTable();
-        site.writer.burst(BURST);
-        claims.renew();
-        site.promises.expire(api.nowMillis());
     }
 
     /** Lets no time pass, or days, or more than any period. */
@@ -236,18 +209,7 @@ final class Incidents {
         claims.check();
         List<Loss> losses = api.losses();
         ArchiveListing before = api.archive();
-        for (Loss loss : losses) {
-            site.note("accepts the loss of " + loss.detail());
-            site.simulation.happened(RareEvent.LOSS_ACCEPTED);
-            api.until(
-                    "the acceptance",
-                    () ->
-                            !api.ask(
-                                            new OperatorRequest(
-                                                    Operation.ACCEPT_LOSS,
-                                                    new AcceptLoss(loss.id())))
-                                    .is(ApiError.ResourceInUse.class));
-        }
+        losses.forEach(site::accept);
         for (Saved backup : site.promises.backups) {
             if (backup.isAmong(losses)
                     && api.backup(backup.arn())
@@ -277,9 +239,9 @@ final class Incidents {
                     api.ask(
                             new OperatorRequest(
                                     Operation.DESCRIBE_ARCHIVE, new DescribeArchive(true)));
-                    site.writer.burst(10 * BURST);
+                    site.writer.burst(10 * Writer.BURST);
                 });
-        replaceTable(() -> {
+        claims.replaceTable(() -> {
             api.pass(Duration.ofSeconds(random.nextInt(10)));
             store.setConditions(Conditions.CALM);
         });
@@ -299,140 +261,6 @@ final class Incidents {
     }
 
     // ---- Time
-
-    private void wrongClock(Duration error) {
-        List<SimulatedNode> nodes =
-                random.nextBoolean()
-                        ? site.cluster.nodes()
-                        : List.of(site.any(site.cluster.nodes()));
-        site.note(
-                "the clocks of %s are off by %s"
-                        .formatted(nodes.stream().map(SimulatedNode::name).toList(), error));
-        site.simulation.happened(
-                error.isNegative()
-                        ? RareEvent.WALL_CLOCK_HOURS_BEHIND
-                        : RareEvent.WALL_CLOCK_HOURS_AHEAD);
-        nodes.forEach(node -> node.wallClock().setErrorMillis(error.toMillis()));
-        if (random.nextInt(4) == 0) {
-            site.restart();
-        }
-        site.writer.burst(BURST);
-        List<Long> times = new ArrayList<>(List.of(api.nowMillis()));
-        Duration wrongFor = Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6));
-        long rightMillis = api.nowMillis() + wrongFor.toMillis();
-        site.simulation.after(
-                wrongFor.toNanos(),
-                () -> {
-                    nodes.forEach(node -> node.wallClock().setErrorMillis(0));
-                    site.note("the clocks are right");
-                });
-        switch (random.nextInt(4)) {
-            case 0 -> site.backUp(site.any(site.promises.tables));
-            case 1 -> replaceTable(() -> api.pass(wrongFor));
-            default -> {}
-        }
-        if (error.isPositive()) {
-            site.promises.aheadMillis.put(rightMillis, rightMillis + error.toMillis());
-        }
-        api.until("right clocks", () -> api.nowMillis() > rightMillis);
-        site.writer.burst(BURST);
-        times.add(api.nowMillis());
-        api.pass(Duration.ofSeconds(random.nextInt(5)));
-        restores.failureOf(new Moment(site.any(site.promises.tables), site.any(times)));
-        claims.checkObjects();
-        site.awaitWindows();
-        for (Table table : site.promises.tables) {
-            times.forEach(millis -> claims.check(new Moment(table, millis)));
-        }
-        if (error.equals(CLOCK_ERRORS.getFirst().negated())) {
-            Duration doubted = nodes.size() > 1 ? Duration.ofHours(1) : Duration.ofMinutes(1);
-            releaseDoubtedMoments(times.getFirst() + error.minus(doubted).toMillis());
-        }
-    }
-
-    /**
-     * A clock that is set back a little may have been ahead, so the time before may be refused for
-     * it.
-     */
-    private void releaseDoubtedMoments(long fromMillis) {
-        site.promises.moments.removeIf(moment ->
-                moment.millis() >= fromMillis
-                        && restores.failureOf(moment)
-                                .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
-                                .isPresent());
-    }
-
-    private void runBehind() {
-        if (random.nextInt(3) == 0) {
-            // Downtime leaves the time of retention behind.
-            site.stop();
-            api.pass(Duration.ofMinutes(20));
-            site.start();
-            api.pass(Duration.ofMinutes(random.nextInt(2) * 3L));
-        }
-        Keeping right = site.archive().keeping();
-        Duration error = site.any(CLOCK_ERRORS);
-        if (error.equals(CLOCK_ERRORS.getFirst()) && random.nextBoolean()) {
-            // Only the archive then has a time above the slow clock's.
-            site.writer.stop();
-            api.pass(error.plusSeconds(30));
-        }
-        List<Long> times = new ArrayList<>(List.of(site.awaitWindows()));
-        site.stop();
-        site.note("all clocks are behind by " + error);
-        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(-error.toMillis()));
-        site.restart(random.nextInt(3) == 0 ? right : right.at(site.newName("place")));
-        site.createTable();
-        for (int i = 0; i < 2; i++) {
-            times.add(api.nowMillis());
-            site.writer.burst(2 * BURST);
-            api.pass(Duration.ofSeconds(random.nextInt(8)));
-        }
-        boolean stops = random.nextInt(3) > 0;
-        if (stops) {
-            site.stop();
-        }
-        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(0));
-        site.note("the clocks are right");
-        if (stops) {
-            site.restart(random.nextInt(3) == 0 ? right.at(site.newName("place")) : right);
-        }
-        claims.checkObjects();
-        site.awaitWindows();
-        for (Table table : site.promises.tables) {
-            times.forEach(millis -> claims.check(new Moment(table, millis)));
-        }
-        if (error.equals(CLOCK_ERRORS.getFirst())) {
-            releaseDoubtedMoments(times.getFirst() - error.plusMinutes(1).toMillis());
-        }
-    }
-
-    private void runAhead() {
-        Duration error = site.any(RUN_AHEAD_ERRORS);
-        site.stop(site.any(List.of(SimulatedNode.Crash.values())));
-        site.note("all clocks are ahead by " + error);
-        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(error.toMillis()));
-        api.pass(Duration.ofSeconds(1));
-        site.start();
-        List<Long> times = new ArrayList<>();
-        for (int i = 0; i < 2; i++) {
-            site.writer.burst(BURST);
-            times.add(api.nowMillis());
-            api.pass(Duration.ofSeconds(2 + 70L * random.nextInt(2)));
-        }
-        site.stop(SimulatedNode.Crash.PROCESS);
-        site.cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(0));
-        site.note("the clocks are right");
-        long reachedMillis = api.nowMillis() + error.plusMinutes(2).toMillis();
-        api.pass(error.plusSeconds(random.nextInt(300)));
-        site.promises.aheadMillis.put(api.nowMillis(), reachedMillis);
-        site.start();
-        claims.checkObjects();
-        site.awaitWindows();
-        for (Table table : site.promises.tables) {
-            times.forEach(millis -> claims.check(new Moment(table, millis)));
-        }
-    }
 
     private void retention() {
         List<Moment> before = List.copyOf(site.promises.moments);
@@ -458,7 +286,7 @@ final class Incidents {
         List<Moment> before = List.copyOf(site.promises.moments);
         site.promises.moments.clear();
         site.restart(usual.within(1 + (long) (storedBytes * random.nextDouble(0.5, 3))));
-        site.writer.burst(3 * BURST);
+        site.writer.burst(3 * Writer.BURST);
         site.backUp(site.any(site.promises.tables));
         claims.check();
         for (Moment moment : before) {
@@ -482,7 +310,7 @@ final class Incidents {
             api.pass(Duration.ofSeconds(random.nextInt(4)));
         }
         copy.start();
-        copy.writer.burst(BURST);
+        copy.writer.burst(Writer.BURST);
         List.copyOf(copy.promises.backups).forEach(copy::delete);
         copy.delete(copy.any(copy.promises.tables));
         copy.shortenPeriods();
@@ -492,7 +320,7 @@ final class Incidents {
             }
             site.start();
         }
-        site.writer.burst(BURST);
+        site.writer.burst(Writer.BURST);
         site.awaitWindows();
         mayPassDays(List.of(site, copy));
         ClaimChecker ofCopy = new ClaimChecker(copy);
@@ -510,9 +338,9 @@ final class Incidents {
 
     private void wrongPlace() {
         // A start spools again what the logs still have, which would hide a loss.
-        site.writer.burst(5 * BURST);
+        site.writer.burst(5 * Writer.BURST);
         api.pass(Duration.ofSeconds(5));
-        site.writer.burst(5 * BURST);
+        site.writer.burst(5 * Writer.BURST);
         Keeping right = site.archive().keeping();
         String name = site.newName("place");
         boolean isMissing = random.nextInt(3) == 0;
@@ -525,7 +353,7 @@ final class Incidents {
             site.archive().store().swap(right.place(), name);
         }
         site.restart(isUnmounted ? right : right.at(name));
-        site.writer.burst(BURST);
+        site.writer.burst(Writer.BURST);
         if (isMissing || random.nextBoolean()) {
             api.pass(Duration.ofSeconds(random.nextInt(10)));
         } else if (isUnmounted) {

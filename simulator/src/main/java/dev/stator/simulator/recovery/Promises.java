@@ -64,31 +64,6 @@ final class Promises {
     /** What the first restore of each backup gave, by ARN. */
     final Map<String, Map<String, Item>> restored = new TreeMap<>();
 
-    /** The time that each clock that was ahead had reached, by the time of its correction. */
-    final Map<Long, Long> aheadMillis = new TreeMap<>();
-
-    /** A pause soon after a correction, and beyond the wrong time, looks like a clock's return. */
-    boolean mayBeRefused(Moment moment, long nowMillis) {
-        long fromMillis = moment.millis() - TimeUnit.MINUTES.toMillis(10);
-        return nowMillis - moment.millis() > MARGIN_MILLIS
-                && aheadMillis.entrySet().stream()
-                        .anyMatch(jump ->
-                                fromMillis <= jump.getKey()
-                                        && jump.getKey() <= moment.millis()
-                                        && moment.millis() < jump.getValue()
-                                        && jump.getValue() < nowMillis);
-    }
-
-    /** A new leader within two minutes of a correction cannot know that its gap has ended. */
-    boolean followsCorrection(Moment moment) {
-        long fromMillis = moment.millis() - TimeUnit.MINUTES.toMillis(2);
-        return aheadMillis.entrySet().stream()
-                .anyMatch(jump ->
-                        fromMillis <= jump.getKey()
-                                && jump.getKey() <= moment.millis()
-                                && moment.millis() < jump.getValue());
-    }
-
     /** Returns the earliest moment that a table's period surely covers. */
     static long earliestMillis(Table table, long nowMillis) {
         return nowMillis - TimeUnit.DAYS.toMillis(table.periodDays()) + MARGIN_MILLIS;

@@ -198,7 +198,7 @@ final class Restores {
                 moment,
                 moment.table()
                         .writes()
-                        .difference(
+                        .differenceAt(
                                 items, Math.min(moment.millis(), calledMillis), moment.millis()));
     }
 

@@ -1,9 +1,11 @@
 package dev.stator.simulator.recovery;
 
+import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.CreateBackupResponse;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.backups.BackupRequest;
 import dev.stator.core.operations.backups.UpdateContinuousBackupsRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
@@ -11,11 +13,14 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.recovery.Promises.Saved;
 import dev.stator.simulator.recovery.Promises.Table;
@@ -257,6 +262,14 @@ final class Site {
                         fromMillis,
                         api.nowMillis(),
                         deletedMillis + SYSTEM_BACKUP_MILLIS));
+    }
+
+    void accept(Loss loss) {
+        note("accepts the loss of " + loss.detail());
+        simulation.happened(RareEvent.LOSS_ACCEPTED);
+        OperatorRequest call =
+                new OperatorRequest(Operation.ACCEPT_LOSS, new AcceptLoss(loss.id()));
+        api.until("the acceptance", () -> !api.ask(call).is(ApiError.ResourceInUse.class));
     }
 
     /** Returns the window that operators are shown. */

@@ -5,6 +5,7 @@ import dev.stator.model.history.ItemForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +45,9 @@ final class WriteLog {
 
     private final SortedMap<String, List<Write>> writes = new TreeMap<>();
 
+    /** The ends of the times in which all clocks were wrong unnoticed, by their beginnings. */
+    private final NavigableMap<Long, Long> unnoticed = new TreeMap<>();
+
     /**
      * @param first the items that the table begins with, by key
      */
@@ -54,7 +58,13 @@ final class WriteLog {
     WriteLog copy() {
         WriteLog copy = new WriteLog(Map.of());
         writes.forEach((key, calls) -> copy.writes.put(key, new ArrayList<>(calls)));
+        copy.unnoticed.putAll(unnoticed);
         return copy;
+    }
+
+    /** A copy as of a time in between may have any state of that time. */
+    void excuse(long fromMillis, long toMillis) {
+        unnoticed.merge(fromMillis, toMillis, Math::max);
     }
 
     static String keyOf(Item item) {
@@ -108,6 +118,19 @@ final class WriteLog {
             }
         }
         return Optional.empty();
+    }
+
+    /** Likewise for a point in time, whose meaning depends on the clocks. */
+    Optional<String> differenceAt(Map<String, Item> copy, long fromMillis, long toMillis) {
+        long from = fromMillis;
+        long to = toMillis;
+        for (Map.Entry<Long, Long> time : unnoticed.entrySet()) {
+            if (time.getKey() <= toMillis && fromMillis <= time.getValue()) {
+                from = Math.min(from, time.getKey());
+                to = Math.max(to, time.getValue());
+            }
+        }
+        return difference(copy, from, to);
     }
 
     private static String describe(Optional<Item> item) {

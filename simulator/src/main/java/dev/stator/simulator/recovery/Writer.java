@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Puts and deletes items while all else happens, and notes each call in its table's log. */
 final class Writer {
+    /** The usual number of writes between two steps of an incident. */
+    static final int BURST = 30;
+
     private static final int KEYS = 40;
     private static final int VALUE_BYTES_MAX = 600;
     private static final int DELETE_ONE_IN = 4;

@@ -93,7 +93,8 @@ final class AdminCommand {
                         new ArchiveQuestions.Restore(terminal).commandLine(),
                         new RestoreClusterCommand(out, environment).commandLine(),
                         new ArchiveQuestions.Jobs(terminal).commandLine(),
-                        new AcceptLossQuestion(terminal).commandLine()));
+                        new AcceptLossQuestion(terminal).commandLine(),
+                        new ConfirmClockQuestion(terminal).commandLine()));
         return groups;
     }
 }

@@ -16,6 +16,7 @@ import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -203,7 +204,7 @@ public final class ArchiveAdmin {
                                 && isArchived(table)
                                 && context.tables().find(table).isPresent())
                 .map(window ->
-                        "the archive has restore points up to %s, so a wall clock was ahead or is behind. Try again when the clocks are right"
+                        "the archive has restore points up to %s, so a wall clock was ahead or is behind. If the clocks are right now, run 'stator admin confirm-clock'"
                                 .formatted(
                                         Instant.EPOCH.plus(
                                                 window.latestMicros(), ChronoUnit.MICROS)));
@@ -350,6 +351,22 @@ public final class ArchiveAdmin {
                     return new AdminResponse.Archive(
                             control.map(present -> present.list(request.startAfter()))
                                     .orElseGet(this::listNone));
+                },
+                reply);
+    }
+
+    /** The archivist acts on it with the next marks. A new tenure must be told again. */
+    public void confirmClock(ControlCall.ConfirmClock call, Consumer<AdminResponse> reply) {
+        context.answerAsLeader(
+                () -> {
+                    if (context.records().level() < FeatureLevel.AGREED_TIME) {
+                        return FeatureLevel.answerOfOlder(call);
+                    }
+                    control.ifPresent(ArchiveControl::confirmClock);
+                    return AdminResponse.Answered.to(
+                            call,
+                            new ControlCall.ClockConfirmed(
+                                    Instant.ofEpochMilli(context.wallMillis())));
                 },
                 reply);
     }

@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.archive;
 
-import dev.stator.core.autoadmin.archive.EpochClaim.Reason;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.EpochCheck;
@@ -13,7 +12,6 @@ import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
-import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -41,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveControl {
     private static final int SCRUB_MARKS_MAX = 16_384;
 
+    /** The archivist needs marks from after a confirmation, so a repeated call is no new one. */
+    private static final long CONFIRMED_MILLIS = TimeUnit.MINUTES.toMillis(4);
+
     private final AdminContext context;
     private final ArchivePort port;
     private final ArchivedTables tables;
@@ -56,6 +57,7 @@ final class ArchiveControl {
 
     private @Nullable ArchiveAssignment assigned;
     private long checkDemand;
+    private long confirmedMillis;
     private boolean hasNews;
 
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
@@ -147,21 +149,17 @@ final class ArchiveControl {
 
     private void judge(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
-            leave(status.lastError(), Reason.OTHER);
-            return;
-        }
-        if (status.windowOf(TableId.NONE).filter(epoch::hasRepeated).isPresent()) {
-            leave(ArchivedMoments.WRONG_CLOCK, Reason.WRONG_CLOCK);
+            leave(status.lastError(), false);
             return;
         }
         if (isOldCopy(status)) {
-            leave("the object store has only an old copy of it", Reason.MISSING);
+            leave("the object store has only an old copy of it", true);
             return;
         }
         if (status.manifest().number() > 0) {
             epoch.noteManifest();
         } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
-            leave("it is not in the place that 'archive' now names", Reason.MISSING);
+            leave("it is not in the place that 'archive' now names", true);
             return;
         }
         events.see(status);
@@ -191,8 +189,8 @@ final class ArchiveControl {
                 && status.manifest().number() < epoch.record().seen().manifest();
     }
 
-    private void leave(String cause, Reason reason) {
-        epoch.leave(cause, reason);
+    private void leave(String cause, boolean isMissing) {
+        epoch.leave(cause, isMissing);
         bases.clear();
     }
 
@@ -209,7 +207,8 @@ final class ArchiveControl {
                         context.records().level(),
                         List.copyOf(accepted),
                         others.needs(),
-                        demands.awaited());
+                        demands.awaited(),
+                        confirmedMillis);
         if (!assignment.equals(assigned)) {
             assigned = assignment;
             port.assign(assignment);
@@ -301,7 +300,7 @@ final class ArchiveControl {
             leave(
                     "it holds log objects of node '%s' that the node's directory has not written, so that directory is a copy"
                             .formatted(context.name(node)),
-                    Reason.OTHER);
+                    false);
         } else {
             assign(claim);
         }
@@ -321,6 +320,15 @@ final class ArchiveControl {
     /** Returns whether nobody waits for the archive, and the epoch is settled. */
     boolean isQuiet() {
         return tables.isEmpty() || (confirmed().isPresent() && demands.isQuiet());
+    }
+
+    /** Tells the archivist that the clocks are right now, and asks for the marks that it needs. */
+    void confirmClock() {
+        long ageMillis = context.wallMillis() - confirmedMillis;
+        if (ageMillis < 0 || ageMillis >= CONFIRMED_MILLIS) {
+            confirmedMillis = context.wallMillis();
+        }
+        demands.wantAll();
     }
 
     /** Asks the archivist to read all objects now. */

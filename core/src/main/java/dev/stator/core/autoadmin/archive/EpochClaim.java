@@ -2,20 +2,16 @@ package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
-import dev.stator.core.autoadmin.records.ClockReadings;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,12 +31,6 @@ final class EpochClaim {
     /** The record remembers so many earlier epochs. */
     static final int EARLIER_MAX = 64;
 
-    /** A clock that comes back within this time was behind, as within an epoch. */
-    static final long BEHIND_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
-
-    /** A clock that runs steadily is read more often. */
-    private static final long READING_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
-
     private enum Phase {
         UNREAD,
         BUSY,
@@ -53,13 +43,6 @@ final class EpochClaim {
     private final ArchivePort port;
     private Phase phase = Phase.UNREAD;
     private boolean isNoting;
-    private long gapEndMillis;
-
-    /** This tenure's last reading of a wall clock below the highest on record, or zero. */
-    private long behindMillis;
-
-    /** When the wall clock was last seen at its recent height. */
-    private long highNanos;
 
     /** The epochs that were left before the feature level allowed to record them. */
     private final List<EarlierEpoch> unrecorded = new ArrayList<>();
@@ -67,7 +50,6 @@ final class EpochClaim {
     EpochClaim(AdminContext context, ArchivePort port) {
         this.context = context;
         this.port = port;
-        highNanos = context.nowNanos();
     }
 
     /**
@@ -97,20 +79,13 @@ final class EpochClaim {
                 : before.begunBy(newToken(), context.wallMillis(), "");
     }
 
-    /** Why the cluster leaves an epoch. */
-    enum Reason {
-        /** The archive's place does not have it. */
-        MISSING,
-        WRONG_CLOCK,
-        OTHER
-    }
-
     /**
      * Leaves the epoch as it is, and begins another.
      *
      * @param cause for operators
+     * @param isMissing whether the archive's place does not have it
      */
-    void leave(String cause, Reason reason) {
+    void leave(String cause, boolean isMissing) {
         if (claim().isPresent()) {
             commit(before -> {
                 if (unrecorded.stream().noneMatch(known -> known.epoch() == before.epoch())) {
@@ -118,81 +93,14 @@ final class EpochClaim {
                             new EarlierEpoch(
                                     before.epoch(),
                                     before.sinceMillis(),
-                                    reason == Reason.WRONG_CLOCK ? 0 : leftMillis(before),
-                                    reason == Reason.MISSING,
+                                    context.wallMillis(),
+                                    isMissing,
                                     before.seen(),
                                     EarlierEpoch.Damage.NONE));
                 }
                 return before.begunBy(newToken(), context.wallMillis(), cause);
             });
         }
-    }
-
-    /** An epoch gives no moments if its clock was below those before it and after it. */
-    private long leftMillis(EpochRecord left) {
-        long end = Math.max(left.sinceMillis(), left.seen().untilMillis());
-        return left.earlier().stream().anyMatch(each -> hasReturned(each, left.sinceMillis(), end))
-                ? 0
-                : context.wallMillis();
-    }
-
-    /** A slow clock that returns skips an epoch's end, and as much time as it had fallen. */
-    private boolean hasReturned(EarlierEpoch earlier, long fallenMillis, long shownMillis) {
-        long until = earlier.seen().untilMillis();
-        return shownMillis + READING_MILLIS_MAX < until
-                && until <= context.wallMillis()
-                && context.wallMillis() - shownMillis > until - fallenMillis - BEHIND_MILLIS_MAX;
-    }
-
-    /** Returns whether the epoch has believed a slow clock, and offers its predecessor's time. */
-    boolean hasRepeated(ArchiveStatus.Window window) {
-        long returnedMillis = record().clock().returnedMillis();
-        return record().sinceMillis() < returnedMillis
-                && window.earliestMicros() < TimeUnit.MILLISECONDS.toMicros(returnedMillis);
-    }
-
-    /** An epoch gets its moments back only if the clock that left it returns soon. */
-    private boolean isReturnTo(EarlierEpoch earlier, boolean mayBeLate) {
-        long shownMillis = behindMillis == 0 ? record().clock().lastMillis() : behindMillis;
-        return earlier.isAboveClock(earlier.seen().untilMillis())
-                && hasReturned(earlier, earlier.leftMillis(), shownMillis)
-                && (mayBeLate || Math.abs(shownMillis - earlier.leftMillis()) < BEHIND_MILLIS_MAX);
-    }
-
-    /** Reads the wall clock, and returns whether a write of the record would note a new doubt. */
-    boolean readClock(ArchivedMoments moments) {
-        gapEndMillis =
-                moments.clockGaps().values().stream()
-                        .flatMap(List::stream)
-                        .mapToLong(gap -> TimeUnit.MICROSECONDS.toMillis(gap.toMicros()))
-                        .max()
-                        .orElse(0);
-        ClockReadings known = record().clock();
-        highNanos = known.isBelow(context.wallMillis()) ? highNanos : context.nowNanos();
-        ClockReadings next = clock(record().earlier(), false);
-        if (next.returnedMillis() != known.returnedMillis()) {
-            return true;
-        }
-        behindMillis = next.lastMillis() < known.highestMillis() ? next.lastMillis() : behindMillis;
-        return next.isInDoubt() != known.isInDoubt()
-                || next.isBelow(next.lastMillis()) != known.isBelow(known.lastMillis())
-                || next.doubtedMillis() != known.doubtedMillis();
-    }
-
-    private ClockReadings clock(List<EarlierEpoch> earlier, boolean beginsEpoch) {
-        long reached =
-                earlier.stream().mapToLong(each -> each.seen().untilMillis()).max().orElse(0);
-        ClockReadings known = record().clock();
-        long returned =
-                earlier.stream()
-                        .filter(each -> isReturnTo(each, !each.damage().cause().isEmpty()))
-                        .mapToLong(each -> each.seen().untilMillis())
-                        .filter(until -> known.recentMillis() < until + BEHIND_MILLIS_MAX)
-                        .reduce(known.returnedMillis(), Math::max);
-        boolean stays = context.nowNanos() - highNanos >= BEHIND_MILLIS_MAX * 1_000_000;
-        ClockReadings next = known.next(context.wallMillis(), reached, gapEndMillis, beginsEpoch);
-        return next.with(
-                stays ? next.lastMillis() : next.recentMillis(), beginsEpoch ? 0 : returned);
     }
 
     boolean recordsHistory() {
@@ -204,15 +112,13 @@ final class EpochClaim {
         context.tasks().submit(() -> write(before -> change.apply(before).next(), then));
     }
 
-    /** Adds the epochs that were left, the place of a new one, and the clock. */
+    /** Adds the epochs that were left and the place of a new one. */
     private EpochRecord completed(EpochRecord next) {
         List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
         unrecorded.stream()
                 .filter(left ->
                         next.earlier().stream().noneMatch(known -> known.epoch() == left.epoch()))
                 .forEach(earlier::add);
-        ClockReadings clock = clock(earlier, next.epoch() != record().epoch());
-        earlier.replaceAll(it -> isReturnTo(it, false) ? it.leftAt(clock.lastMillis()) : it);
         while (earlier.size() > EARLIER_MAX) {
             EarlierEpoch least =
                     Collections.min(
@@ -231,9 +137,7 @@ final class EpochClaim {
                 next.tokens().size() == 1 && next.seen().place().isEmpty()
                         ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0, 0)
                         : next.seen(),
-                earlier,
-                next.lost(),
-                clock);
+                earlier);
     }
 
     private boolean hasBackups(EarlierEpoch earlier) {
@@ -329,7 +233,6 @@ final class EpochClaim {
                                 .mapToLong(earlier -> earlier.seen().retentionMillis())
                                 .filter(millis -> millis > 0)
                                 .findFirst()
-                                .orElse(0),
-                        record.clock().doubtedMillis()));
+                                .orElse(0)));
     }
 }

@@ -6,7 +6,6 @@ import dev.stator.core.autoadmin.context.EpochCheck.Found;
 import dev.stator.core.autoadmin.context.EpochCheck.Missing;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
-import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
@@ -40,6 +39,9 @@ public record EpochHistory(
         EpochRecord record, List<String> places, Map<EpochCheck.Id, EpochCheck> checks) {
     /** A cluster that has archived in a place for longer was not there by mistake. */
     private static final long MISTAKE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
+    /** An epoch whose clock was behind throughout is a loss if it has lasted so long. */
+    private static final long SLOW_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
 
     /** Returns the epochs that windows or the moments of backups need, the oldest first. */
     public List<EpochCheck.Order> orders(List<TableMoment> backups, long nowMillis) {
@@ -79,18 +81,7 @@ public record EpochHistory(
                 id,
                 List.copyOf(candidates),
                 seen.manifest(),
-                backups.stream().map(EpochHistory::pinOf).toList(),
-                earlier.map(this::leftMicros)
-                        .filter(left ->
-                                TimeUnit.MILLISECONDS.toMicros(seen.untilMillis()) - left
-                                        > Dating.SHORT_JUMP_MICROS));
-    }
-
-    /** Returns what the clock showed when the next epoch began, even if it has returned since. */
-    private long leftMicros(EarlierEpoch earlier) {
-        List<EarlierEpoch> all = record.earlier();
-        int next = all.indexOf(earlier) + 1;
-        return 1_000 * (next < all.size() ? all.get(next).sinceMillis() : record.sinceMillis());
+                backups.stream().map(EpochHistory::pinOf).toList());
     }
 
     private List<String> formerPlaces() {
@@ -285,17 +276,15 @@ public record EpochHistory(
         return Optional.of(ArchivedMoments.WRONG_CLOCK).filter(_ -> isLostToClock(earlier));
     }
 
-    /** A short slow epoch is no loss. Its predecessor counts as left when the clock returned. */
+    /** Builds of level 10 have marked slow epochs. A short one is no loss. */
     private boolean isLostToClock(EarlierEpoch earlier) {
         int index = record.earlier().indexOf(earlier);
         long before = index > 0 ? record.earlier().get(index - 1).leftMillis() : 0;
         long length = earlier.seen().untilMillis() - Math.max(before, earlier.sinceMillis());
-        return earlier.leftMillis() == 0
-                ? length >= EpochClaim.BEHIND_MILLIS_MAX
-                : isAboveClock(earlier);
+        return earlier.leftMillis() == 0 ? length >= SLOW_MILLIS_MAX : isAboveClock(earlier);
     }
 
-    /** The check cuts the windows where a jump ahead explains that they end above the clock. */
+    /** Returns whether the clock went back into the windows of an epoch when that was left. */
     private boolean isAboveClock(EarlierEpoch earlier) {
         return earlier.isAboveClock(earlier.seen().untilMillis())
                 && checkOf(earlier).found().stream()

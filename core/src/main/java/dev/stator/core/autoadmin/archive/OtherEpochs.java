@@ -203,8 +203,7 @@ final class OtherEpochs {
         }
         Seen seen = progress(status).orElse(record.seen());
         List<Loss> lost = Stream.concat(losses(), status.moments().losses().stream()).toList();
-        if (claim.readClock(status.moments())
-                || !seen.equals(record.seen())
+        if (!seen.equals(record.seen())
                 || !record.withLost(lost).equals(record)
                 || !checked().equals(record.earlier())) {
             isNoting = true;

@@ -39,14 +39,8 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
      * @param manifest the first place with this manifest or a later one counts; without such a
      *     place, or with zero, the one with the latest manifest
      * @param pins the moments of its backups
-     * @param correctedMicros when the cluster left it, if its clock had been far beyond that time
      */
-    public record Order(
-            Id id,
-            List<String> places,
-            long manifest,
-            List<Pin> pins,
-            Optional<Long> correctedMicros) {}
+    public record Order(Id id, List<String> places, long manifest, List<Pin> pins) {}
 
     /** What the places have of the epoch. */
     public sealed interface Contents {}

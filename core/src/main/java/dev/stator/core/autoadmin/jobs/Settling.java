@@ -54,7 +54,10 @@ public final class Settling {
                         && waitedMillis < SETTLING_MILLIS
                         && !hasReached(source, atMicros);
         return waits
-                ? Optional.of(outage().orElse("the archive has not reached that point in time yet"))
+                ? Optional.of(
+                        outage().orElse(
+                                        "the archive has not reached that point in time yet"
+                                                + archive.causeOfLoss(source, atMicros)))
                 : Optional.empty();
     }
 

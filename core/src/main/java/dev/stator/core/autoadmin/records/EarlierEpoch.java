@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * An epoch that the cluster has left.
  *
- * @param leftMillis zero if its clock was behind throughout, so that it gives only its backups
+ * @param leftMillis zero if a build of level 10 found its clock behind throughout, so that it gives
+ *     only its backups
  * @param wasMissing whether it was left because the archive's place did not have it
  */
 public record EarlierEpoch(
@@ -89,10 +90,6 @@ public record EarlierEpoch(
     /** Returns the last moment that may be restored from the epoch, backups aside. */
     public long untilMicros() {
         return TimeUnit.MILLISECONDS.toMicros(Math.min(seen.untilMillis(), leftMillis) + 1) - 1;
-    }
-
-    public EarlierEpoch leftAt(long millis) {
-        return new EarlierEpoch(epoch, sinceMillis, millis, wasMissing, seen, damage);
     }
 
     /** Returns whether a time lies far above the clock by which the epoch was left. */

@@ -23,8 +23,7 @@ import java.util.stream.Stream;
  * @param cause why the epoch before this one was left; empty for a cluster's first
  * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
  * @param tokens those of the last tenures in this epoch, the latest last
- * @param earlier the oldest first. It, {@code seen} and {@code clock} are recorded from feature
- *     level 10 on
+ * @param earlier the oldest first. It and {@code seen} are recorded from feature level 10 on
  * @param lost a loss of each of the first tables that have one in any epoch, from level 10 on. They
  *     are told until a tenure has read the archive
  */
@@ -37,8 +36,7 @@ public record EpochRecord(
         List<Long> tokens,
         Seen seen,
         List<EarlierEpoch> earlier,
-        List<Loss> lost,
-        ClockReadings clock) {
+        List<Loss> lost) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
@@ -46,18 +44,11 @@ public record EpochRecord(
     private static final int LOST_MAX = 200;
     private static final int CAUSE_LENGTH_MAX = 200;
 
+    /** Builds of level 10 keep readings of their clock at the end of the history, and need them. */
+    private static final int UNUSED_BYTES = 41;
+
     public static final EpochRecord NONE =
-            new EpochRecord(
-                    0,
-                    0,
-                    0,
-                    "",
-                    false,
-                    List.of(),
-                    Seen.NEVER,
-                    List.of(),
-                    List.of(),
-                    ClockReadings.NONE);
+            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of(), List.of());
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
@@ -107,8 +98,7 @@ public record EpochRecord(
                 List.of(token),
                 Seen.NEVER,
                 earlier,
-                lost,
-                clock);
+                lost);
     }
 
     /** Returns the next version, which knows of a manifest. */
@@ -118,7 +108,7 @@ public record EpochRecord(
 
     /** Returns the same version with another history. */
     public EpochRecord with(Seen next, List<EarlierEpoch> before) {
-        return with(next, before, lost, clock);
+        return with(next, before, lost);
     }
 
     /**
@@ -128,12 +118,12 @@ public record EpochRecord(
         Map<TableId, Loss> first = new TreeMap<>();
         losses.forEach(loss -> first.putIfAbsent(loss.table(), loss));
         lost.forEach(loss -> first.replace(loss.table(), loss));
-        return with(seen, earlier, first.values().stream().limit(LOST_MAX).toList(), clock);
+        return with(seen, earlier, first.values().stream().limit(LOST_MAX).toList());
     }
 
-    public EpochRecord with(Seen next, List<EarlierEpoch> old, List<Loss> all, ClockReadings now) {
+    private EpochRecord with(Seen next, List<EarlierEpoch> old, List<Loss> all) {
         return new EpochRecord(
-                version, epoch, sinceMillis, cause, hasManifest, tokens, next, old, all, now);
+                version, epoch, sinceMillis, cause, hasManifest, tokens, next, old, all);
     }
 
     private static void write(Loss loss, BinaryWriter out) {
@@ -156,7 +146,7 @@ public record EpochRecord(
 
     private EpochRecord next(boolean has, List<Long> known) {
         return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, has, known, seen, earlier, lost, clock);
+                version + 1, epoch, sinceMillis, cause, has, known, seen, earlier, lost);
     }
 
     private Item encode(String writeId) {
@@ -171,19 +161,14 @@ public record EpochRecord(
                 TOKENS,
                 new AttributeValue.L(
                         tokens.stream().<AttributeValue>map(SystemItems::number).toList()));
-        if (!clock.equals(ClockReadings.NONE)) {
+        if (!seen.equals(Seen.NEVER) || !earlier.isEmpty() || !lost.isEmpty()) {
             BinaryWriter out = new BinaryWriter();
             seen.write(out);
             out.writeVarint(earlier.size());
             earlier.forEach(each -> each.write(out));
             out.writeVarint(lost.size());
             lost.forEach(each -> write(each, out));
-            out.writeFixed64(clock.lastMillis());
-            out.writeFixed64(clock.highestMillis());
-            out.writeBoolean(clock.isInDoubt());
-            out.writeFixed64(clock.doubtedMillis());
-            out.writeFixed64(clock.recentMillis());
-            out.writeFixed64(clock.returnedMillis());
+            out.writeRaw(new byte[UNUSED_BYTES]);
             item.put(HISTORY, new AttributeValue.B(out.toBytes()));
         }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
@@ -195,20 +180,13 @@ public record EpochRecord(
         Seen seen = Seen.NEVER;
         List<EarlierEpoch> earlier = List.of();
         List<Loss> lost = List.of();
-        ClockReadings clock = ClockReadings.NONE;
+
         if (item.get(HISTORY) instanceof AttributeValue.B(Bytes bytes)) {
             BinaryReader in = new BinaryReader(bytes);
             seen = Seen.read(in);
             earlier = Stream.generate(() -> EarlierEpoch.read(in)).limit(in.readCount(1)).toList();
             lost = Stream.generate(() -> readLoss(in)).limit(in.readCount(1)).toList();
-            clock =
-                    new ClockReadings(
-                            in.readFixed64(),
-                            in.readFixed64(),
-                            in.readBoolean(),
-                            in.readFixed64(),
-                            in.readFixed64(),
-                            in.readFixed64());
+            in.skip(UNUSED_BYTES);
             in.expectEnd();
         }
         return new EpochRecord(
@@ -222,7 +200,6 @@ public record EpochRecord(
                         .toList(),
                 seen,
                 earlier,
-                lost,
-                clock);
+                lost);
     }
 }

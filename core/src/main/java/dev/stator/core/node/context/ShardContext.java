@@ -1,5 +1,6 @@
 package dev.stator.core.node.context;
 
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.node.log.Checkpoints;
 import dev.stator.core.node.log.Intake;
 import dev.stator.core.node.log.LogBudget;
@@ -7,7 +8,6 @@ import dev.stator.core.node.log.LogTickets;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SpoolPort;
-import dev.stator.core.partition.ClockJumps;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -70,9 +70,7 @@ public final class ShardContext {
                         : new ClockJumps(
                                 () -> TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis()),
                                 spool::monotonicMicros,
-                                port::clockDispute,
-                                spool.settleLagMicros(),
-                                spool.clockAtStart());
+                                () -> TimeUnit.MILLISECONDS.toMicros(port.disputedMillis()));
         this.nowNanos = nowNanos;
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());

@@ -2,7 +2,6 @@ package dev.stator.core.node.port;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.partition.ClockDispute;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
@@ -260,10 +259,12 @@ public interface ShardPort {
     /** Returns whether this node may lead groups. */
     boolean mayLead();
 
-    /** Returns how the wall clock has last differed from those of the other nodes. */
-    ClockDispute clockDispute();
+    /** Returns how far the clocks of half the nodes are ahead of this one; mostly zero. */
+    long disputedMillis();
 
-    /** Returns the wall clock in milliseconds since 1970. */
+    /**
+     * Returns the milliseconds since 1970. From level 11 on, a node follows most others' clocks.
+     */
     long wallClockMillis();
 
     /**

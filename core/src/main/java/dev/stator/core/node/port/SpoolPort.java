@@ -1,6 +1,5 @@
 package dev.stator.core.node.port;
 
-import dev.stator.core.format.ClockState;
 import java.util.function.Consumer;
 
 /** What the process provides to a shard for the archive, under the rules of {@link ShardPort}. */
@@ -12,9 +11,6 @@ public interface SpoolPort {
 
     /** Reads a clock that runs on while the process pauses, and is never set. */
     long monotonicMicros();
-
-    /** Returns what the node knew of its wall clock when it started. */
-    ClockState clockAtStart();
 
     /**
      * Makes durable what the spool was given so far. It does not wait for room, and it completes

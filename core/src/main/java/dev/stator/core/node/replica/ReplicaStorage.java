@@ -1,6 +1,7 @@
 package dev.stator.core.node.replica;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
@@ -9,7 +10,6 @@ import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.partition.ChangeReading;
-import dev.stator.core.partition.ClockJumps;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Collector;

@@ -64,7 +64,7 @@ public final class Marks {
                                     partition.descriptor().range(),
                                     settledMicros.getAsLong(),
                                     mayGoOn ? 0 : demand,
-                                    partition.datingOfMark(settledMicros.getAsLong())));
+                                    partition.datingOfMark()));
         }
     }
 }

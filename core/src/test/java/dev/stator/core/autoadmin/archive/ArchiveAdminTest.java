@@ -245,7 +245,6 @@ class ArchiveAdminTest {
                                 claim().token(),
                                 List.of(first.token(), claim().token()),
                                 true,
-                                0,
                                 0));
         assertThat(assignment().vouched()).contains(new ArchiveAssignment.Vouched(NODE_C, upTo(5)));
     }

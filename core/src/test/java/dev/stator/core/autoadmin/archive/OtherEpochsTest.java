@@ -263,18 +263,6 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
-    void theCheckIsToldOfAClockThatWasAheadUntilTheEpochWasLeft() {
-        world.wallAheadMillis = TimeUnit.DAYS.toMillis(1);
-        begin();
-        world.wallAheadMillis = 0;
-        moveTo("other", 0);
-        moveTo("third", 0);
-        assertThat(ordered)
-                .extracting(order -> order.correctedMicros().isPresent())
-                .containsExactly(true, false);
-    }
-
-    @Test
     void anOldCopyInTheSamePlaceIsLeftAsItIs() {
         long first = begin();
         assertThat(moveTo("scripted", 6)).isNotEqualTo(first);
@@ -320,18 +308,6 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
-    void anEpochThatASlowClockHasLeftIsLostUntilThatClockReturns() {
-        leaveWithClockBehind(TimeUnit.DAYS.toMillis(365));
-        world.wallAheadMillis = 0;
-        moveTo("scripted", 0);
-
-        assertThat(has(endMillis)).isTrue();
-        assertThat(losses().losses()).isEmpty();
-        var port = (ScriptedArchive) world.host(leader).archive.orElseThrow();
-        assertThat(port.assignments.getLast().claim().doubtedMillis()).isGreaterThan(endMillis);
-    }
-
-    @Test
     void aClockThatReachesTheEndOfAnEpochSteadilyDoesNotConfirmIt() {
         leaveWithClockBehind(120_000);
         world.run(130_000);
@@ -353,101 +329,5 @@ class OtherEpochsTest implements OldArchivePort {
         succeed();
         assertThat(losses().losses()).isEmpty();
         assertThat(listing().status().orElseThrow().lastError()).isEmpty();
-    }
-
-    @Test
-    void anEpochThatHasBelievedASlowClockIsLeftWhenThatReturns() {
-        leaveWithClockBehind(TimeUnit.HOURS.toMillis(1));
-        offerSystemWindow();
-        world.wallAheadMillis = 0;
-        world.run(3_000);
-
-        assertThat(listing().epoch().orElseThrow().cause()).contains("a wall clock was wrong");
-    }
-
-    /** Returns the second epoch, which has run until a minute before the end of the first. */
-    private long runBelowAnEarlierEpoch() {
-        long first = begin();
-        world.wallAheadMillis = 3_600_000;
-        moveTo("scripted", 7);
-        endMillis = store.publishedMillis;
-        succeed();
-        world.wallAheadMillis = 0;
-        moveTo("other", 0);
-        find(first, true, new Uploaded(RUN, 5));
-        offerSystemWindow();
-        store.publishedMillis = endMillis - 60_000;
-        world.wallAheadMillis = store.publishedMillis - world.wallMillis();
-        succeed();
-        world.ask(accepting(losses().losses().getFirst().id()));
-        assertThat(losses().losses()).isEmpty();
-        return store.epoch;
-    }
-
-    private void offerSystemWindow() {
-        long shown = store.publishedMillis * 1000;
-        store.windows = List.of(new Window(TableId.NONE, shown, shown + 999, List.of()));
-    }
-
-    @Test
-    void downtimeAcrossTheEndOfAnEpochThatWasAheadLeavesNoEpoch() {
-        long second = runBelowAnEarlierEpoch();
-        world.wallAheadMillis += 120_000;
-        succeed();
-        assertThat(listing().epoch().orElseThrow().id()).isEqualTo(second);
-    }
-
-    @Test
-    void suchDowntimeBeforeAChangeOfPlaceTakesNoMoments() {
-        long second = runBelowAnEarlierEpoch();
-        world.wallAheadMillis += 120_000;
-        moveTo("third", 0);
-        find(second, true, new Uploaded(RUN, 5));
-        assertThat(has(endMillis - 120_000)).isTrue();
-    }
-
-    @Test
-    void aLongEpochThatIsTakenForSlowIsALossUntilThatIsAccepted() {
-        long second = runBelowAnEarlierEpoch();
-        world.wallAheadMillis += 3_600_000;
-        succeed();
-        assertThat(listing().epoch().orElseThrow().id()).isNotEqualTo(second);
-        find(second, true, new Uploaded(RUN, 5));
-        assertThat(losses().toString()).contains("a wall clock was wrong");
-        world.ask(accepting(losses().losses().getFirst().id()));
-        succeed();
-        assertThat(losses().losses()).isEmpty();
-    }
-
-    @Test
-    void aSuccessorLeavesTheEpochOfASlowClockThatHasReturned() {
-        leaveWithClockBehind(TimeUnit.HOURS.toMillis(1));
-        world.wallAheadMillis = 0;
-        succeed();
-        succeed();
-        offerSystemWindow();
-        assertThat(losses().losses()).isEmpty();
-        assertThat(listing().epoch().orElseThrow().cause()).contains("a wall clock was wrong");
-    }
-
-    @Test
-    void aClockThatWasOnceAYearAheadHidesNoSlowClockLater() {
-        long first = begin();
-        world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
-        succeed();
-        world.wallAheadMillis = 0;
-        world.run(610_000);
-        endMillis = publish();
-        world.wallAheadMillis = -3_600_000;
-        moveTo("wrong", 0);
-        find(first, true, new Uploaded(RUN, 5));
-        world.wallAheadMillis = 0;
-        world.run(3_000);
-        var port = (ScriptedArchive) world.host(leader).archive.orElseThrow();
-        assertThat(port.assignments.getLast().claim().doubtedMillis()).isGreaterThan(endMillis);
-
-        offerSystemWindow();
-        world.run(3_000);
-        assertThat(listing().epoch().orElseThrow().cause()).contains("a wall clock was wrong");
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.table.TableId;
 import java.util.HexFormat;
@@ -17,10 +19,12 @@ class EpochRecordTest {
             """
             046865726503000000000000000400000000000000050100000000000000060000000000000007000000
             00000000080105746865726509000000000000000a000000000000000b04676f6e65010c010d010e0000
-            00000000000f000000000000001003626164000000000000001100000000000000120100000000000000
-            13
-            00000000000000140000000000000015
+            00000000000f000000000000001003626164
             """;
+
+    /** What a build of level 10 has noted of its clock. */
+    private static final String READINGS =
+            "0000000000000011000000000000001201000000000000001300000000000000140000000000000015";
 
     private final EpochRecord plain = EpochRecord.NONE.begunBy(1, 2, "why");
 
@@ -36,11 +40,8 @@ class EpochRecordTest {
                         new EarlierEpoch.Damage(
                                 "gone", List.of(new TableId(12)), List.of(new TableId(13))));
         EpochRecord record =
-                plain.with(
-                        new Seen("here", 3, 4, 5),
-                        List.of(earlier),
-                        List.of(new Loss(new TableId(14), 15, 16, "bad")),
-                        new ClockReadings(17, 18, true, 19, 20, 21));
+                plain.with(new Seen("here", 3, 4, 5), List.of(earlier))
+                        .withLost(List.of(new Loss(new TableId(14), 15, 16, "bad")));
         Item item = EpochRecord.FORMAT.encode().apply(record, "write");
 
         assertThat(item.get("History"))
@@ -48,8 +49,15 @@ class EpochRecordTest {
                         AttributeValue.B.class,
                         stored ->
                                 assertThat(HexFormat.of().formatHex(stored.value().unsafeArray()))
-                                        .isEqualTo(HISTORY.replace("\n", "")));
+                                        .isEqualTo(
+                                                HISTORY.replace("\n", "")
+                                                        + "0".repeat(READINGS.length())));
         assertThat(EpochRecord.decode(item)).isEqualTo(record);
+        byte[] released = HexFormat.of().parseHex(HISTORY.replace("\n", "") + READINGS);
+        AttributesBuilder old = new AttributesBuilder();
+        item.attributes().forEach(old::put);
+        old.put("History", new AttributeValue.B(Bytes.wrap(released)));
+        assertThat(EpochRecord.decode(old.toItem())).isEqualTo(record);
     }
 
     @Test

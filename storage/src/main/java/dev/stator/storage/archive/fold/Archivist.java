@@ -34,7 +34,7 @@ public final class Archivist {
     private final String cluster;
     private final ArchivistOptions options;
 
-    private Claim claim = new Claim(0, 0, List.of(), false, 0, 0);
+    private Claim claim = new Claim(0, 0, List.of(), false, 0);
     private Attempts opening = new Attempts();
     private @Nullable OpenEpoch open;
     private Epoch epoch;

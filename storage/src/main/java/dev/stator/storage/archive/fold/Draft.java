@@ -45,6 +45,7 @@ final class Draft {
     private final RetentionClock retention;
     private final Holds holds;
     private final WrongClocks clocks;
+    private final UndatedLogs undated;
     private final DraftSections sections;
 
     /** Has each table with a chain that is not whole, and each that has lately changed. */
@@ -96,9 +97,10 @@ final class Draft {
         findings = new Findings(manifest.findings());
         retention = new RetentionClock(manifest.head().retentionMicros());
         holds = new Holds(manifest, options.isShared());
-        clocks = new WrongClocks(this, manifest.head());
+        clocks = new WrongClocks(this);
+        undated = new UndatedLogs(this, manifest.head());
         nowMicros = finishedMicros;
-        clocks.open();
+        undated.open();
     }
 
     /** Returns the wall clock at the beginning of the step. */
@@ -111,11 +113,6 @@ final class Draft {
         return Math.min(nowMicros, retention.micros());
     }
 
-    /** Returns the latest time that the wall clock has reached without a jump. */
-    long steadyMicros() {
-        return retention.micros();
-    }
-
     WrongClocks clocks() {
         return clocks;
     }
@@ -123,14 +120,6 @@ final class Draft {
     /** Returns whether no archivist follows this draft. */
     boolean isLast() {
         return takesEveryTable;
-    }
-
-    /**
-     * Returns whether the wall clock has lately gone back below a time that it had reached
-     * steadily.
-     */
-    boolean mayBeBehind(long byMicros) {
-        return !isLast() && retention.micros() - nowMicros > byMicros;
     }
 
     /** Returns the time from which something that ends now is kept, also if the clock is behind. */
@@ -249,7 +238,8 @@ final class Draft {
         finishedMicros = nowMicros;
         doubtedTables().forEach(this::changed);
         List<DraftTable> stored = new ArrayList<>(sections.choose(tables, nowMicros));
-        clocks.finish(stored);
+        stored.forEach(clocks::finish);
+        undated.finish(stored);
 
         for (DraftTable table : stored) {
             if (!table.hasExpired(retentionMicros(), slackMicros(table))) {
@@ -352,7 +342,7 @@ final class Draft {
 
     void follow(ArchiveAssignment assignment) {
         raise(assignment.level());
-        clocks.doubt(TimeUnit.MILLISECONDS.toMicros(assignment.claim().doubtedMillis()));
+        clocks.confirm(TimeUnit.MILLISECONDS.toMicros(assignment.confirmedMillis()));
         isChanged |= holds.follow(assignment, retentionMicros());
         Map<TableId, List<Long>> pins = new HashMap<>();
         for (Pin pin : holds.pins()) {

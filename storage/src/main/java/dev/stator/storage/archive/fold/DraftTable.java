@@ -502,7 +502,6 @@ final class DraftTable {
                     .removeIf(each ->
                             each.gap().toMicros() < horizonMicros
                                     && pins.stream().noneMatch(each.gap()::contains));
-            chain.clock().silences.removeIf(silence -> silence.toMicros() < horizonMicros);
         }
         ended.removeIf(
                 span -> span.toMicros() < horizonMicros && pins.stream().noneMatch(span::contains));

@@ -245,7 +245,7 @@ final class Fold {
     /** Gives a span to a chain that has its log from the first entry up to an LSN. */
     private void beginIfWhole(DraftTable table, DraftChain chain, KeyRange range, long lsn) {
         if (chain.isWholeFromFirst(lsn)) {
-            draft.clocks().beginsSpan(table, chain, lsn);
+
             chain.begin(new Span(range, 0, 0, 0), 0);
             table.handOver(chain);
         }

@@ -1,7 +1,6 @@
 package dev.stator.storage.archive.fold;
 
 import static dev.stator.core.format.Dating.SHORT_JUMP_MICROS;
-import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
 
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.replication.GroupId;
@@ -9,26 +8,20 @@ import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.Clocks.Reading;
 import dev.stator.storage.archive.manifest.Clocks.Refusal;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** A {@link Clocks.Group} as {@link WrongClocks} changes it. */
 final class GroupClock {
-    private static final int SILENCES_MAX = 4;
 
     /** Beyond this number the two nearest gaps become one. */
     private static final int REFUSALS_MAX = 16;
 
     Reading highest = new Reading(0, 0);
     long settledMicros;
-    long latestMicros;
-    final List<Gap> silences = new ArrayList<>();
-    final List<Refusal> refusals = new ArrayList<>();
 
-    /** Whether records have come since the last mark was held against the timestamps. */
-    boolean hasNews;
+    final List<Refusal> refusals = new ArrayList<>();
 
     /** Every group has a mark twice a minute. A new object for each would lengthen collections. */
     private long markLsn;
@@ -48,20 +41,12 @@ final class GroupClock {
         highest = group.highest();
         mark(group.mark());
         settledMicros = group.settledMicros();
-        latestMicros = group.latestMicros();
-        silences.addAll(group.silences());
+
         refusals.addAll(group.refusals());
     }
 
     Clocks.Group toGroup(GroupId id) {
-        return new Clocks.Group(
-                id,
-                highest,
-                mark(),
-                settledMicros,
-                latestMicros,
-                List.copyOf(silences),
-                List.copyOf(refusals));
+        return new Clocks.Group(id, highest, mark(), settledMicros, List.copyOf(refusals));
     }
 
     /** The child of a split has its parent's items, with their timestamps. */
@@ -71,34 +56,10 @@ final class GroupClock {
                 && (parent.highest.lsn() <= splitLsn || !parent.refusals.isEmpty())) {
             highest = new Reading(Math.max(splitLsn, highest.lsn()), micros);
         }
-        silences.addAll(0, parent.silences);
-        boundSilences();
-        hasNews = true;
-    }
-
-    void addSilence(long toMicros) {
-        silences.removeIf(
-                known -> known.fromMicros() == latestMicros + 1 && known.toMicros() <= toMicros);
-        silences.add(new Gap(latestMicros + 1, toMicros));
-        boundSilences();
-    }
-
-    private void boundSilences() {
-        while (silences.size() > SILENCES_MAX) {
-            silences.remove(
-                    Collections.min(
-                            silences.subList(0, silences.size() - 1),
-                            Comparator.comparingLong(GroupClock::lengthOf)));
-        }
     }
 
     static long lengthOf(Gap gap) {
         return gap.toMicros() - gap.fromMicros();
-    }
-
-    /** A silence into which a clock goes back was a jump. */
-    boolean wasSilentAt(long micros) {
-        return silences.stream().anyMatch(gap -> gap.contains(micros + TOLERANCE_MICROS));
     }
 
     /** Gaps whose ends lie far apart stay apart, since only one of them may be shortened later. */
@@ -140,6 +101,32 @@ final class GroupClock {
                 new Gap(
                         Math.min(a.gap().fromMicros(), b.gap().fromMicros()),
                         Math.max(a.gap().toMicros(), b.gap().toMicros())));
+    }
+
+    /** Lets a gap that has neither a beginning nor an end begin at a time, if there is one. */
+    boolean giveBackPast(long untilMicros) {
+        List<Refusal> whole =
+                refusals.stream()
+                        .filter(each -> each.gap().equals(new Gap(0, Gap.OPEN)) && untilMicros > 0)
+                        .toList();
+        refusals.removeAll(whole);
+        whole.forEach(each -> refuse(new Refusal(each.lsn(), new Gap(untilMicros, Gap.OPEN))));
+        return !whole.isEmpty();
+    }
+
+    /** Makes the moments before a time a gap of their own, which nothing gives back. */
+    void splitOpenGaps(long micros) {
+        List<Refusal> open =
+                refusals.stream()
+                        .filter(each ->
+                                each.gap().toMicros() == Gap.OPEN
+                                        && each.gap().fromMicros() < micros)
+                        .toList();
+        refusals.removeAll(open);
+        for (Refusal each : open) {
+            refuse(new Refusal(each.lsn(), new Gap(micros, Gap.OPEN)));
+            refuse(new Refusal(each.lsn(), new Gap(each.gap().fromMicros(), micros)));
+        }
     }
 
     /** Every change up to an LSN counts from a time on, so their gaps beyond a limit end there. */

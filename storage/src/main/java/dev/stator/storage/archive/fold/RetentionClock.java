@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RetentionClock {
     /** A wall clock that has stayed below this time for so long is taken to be right. */
-    static final long BEHIND_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
+    private static final long BEHIND_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
 
     /** Whatever is older than a reading of this age has expired, even if the reading was wrong. */
     private static final long READING_AGE_MICROS =

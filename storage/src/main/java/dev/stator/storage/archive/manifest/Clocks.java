@@ -23,16 +23,12 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
      * @param highest the latest time from which a change counts
      * @param mark the leader's clock at its last mark
      * @param settledMicros of that mark
-     * @param latestMicros the latest time of the entries and marks that the chain has reached
-     * @param silences the longest stretches without an entry or a mark, in order
      */
     public record Group(
             GroupId id,
             Reading highest,
             Reading mark,
             long settledMicros,
-            long latestMicros,
-            List<Gap> silences,
             List<Refusal> refusals) {}
 
     /** A time at an LSN. */
@@ -71,23 +67,6 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
                 .flatMap(group -> group.refusals().stream())
                 .map(Refusal::gap)
                 .toList();
-    }
-
-    /**
-     * Returns where the log has skipped a right clock's time, or as much as it is ahead of that.
-     */
-    public long aheadSince(long rightMicros) {
-        long since = Long.MAX_VALUE;
-        for (Group group : groups) {
-            long ahead = group.latestMicros() - rightMicros;
-            for (Gap gap : ahead > Dating.SHORT_JUMP_MICROS ? group.silences() : List.<Gap>of()) {
-                long beyond = gap.toMicros() - gap.fromMicros() - ahead;
-                if (gap.contains(rightMicros) || Math.abs(beyond) < Dating.SHORT_JUMP_MICROS) {
-                    since = Math.min(since, gap.fromMicros());
-                }
-            }
-        }
-        return since;
     }
 
     public boolean refuses(long micros) {

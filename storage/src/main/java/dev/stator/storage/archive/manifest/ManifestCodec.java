@@ -296,16 +296,8 @@ final class ManifestCodec {
                             group.id().value(),
                             group.highest().lsn(),
                             group.highest().micros());
-                    numbers(
-                            out,
-                            group.mark().lsn(),
-                            group.mark().micros(),
-                            group.settledMicros(),
-                            group.latestMicros());
-                    list(
-                            out,
-                            group.silences(),
-                            gap -> numbers(out, gap.fromMicros(), gap.toMicros()));
+                    numbers(out, group.mark().lsn(), group.mark().micros(), group.settledMicros());
+                    numbers(out, 0, 0); // A time and a list that only builds of level 10 use.
                     list(
                             out,
                             group.refusals(),
@@ -328,17 +320,6 @@ final class ManifestCodec {
     }
 
     private static Clocks clocks(BinaryReader in) {
-        Supplier<Gap> gap = () -> new Gap(in.readVarint(), in.readVarint());
-        Supplier<Clocks.Group> group =
-                () ->
-                        new Clocks.Group(
-                                group(in),
-                                new Clocks.Reading(in.readVarint(), in.readVarint()),
-                                new Clocks.Reading(in.readVarint(), in.readVarint()),
-                                in.readVarint(),
-                                in.readVarint(),
-                                list(in, gap),
-                                list(in, () -> new Clocks.Refusal(in.readVarint(), gap.get())));
         Supplier<Clocks.Correction> correction =
                 () ->
                         new Clocks.Correction(
@@ -347,7 +328,24 @@ final class ManifestCodec {
                                 in.readVarint(),
                                 in.readVarint(),
                                 list(in, in::readVarint));
-        return new Clocks(list(in, group), list(in, correction), list(in, in::readVarint));
+        return new Clocks(
+                list(in, () -> clock(in)), list(in, correction), list(in, in::readVarint));
+    }
+
+    private static Clocks.Group clock(BinaryReader in) {
+        Supplier<Gap> gap = () -> new Gap(in.readVarint(), in.readVarint());
+        GroupId group = group(in);
+        Clocks.Reading highest = new Clocks.Reading(in.readVarint(), in.readVarint());
+        Clocks.Reading mark = new Clocks.Reading(in.readVarint(), in.readVarint());
+        long settledMicros = in.readVarint();
+        var _ = in.readVarint();
+        var _ = list(in, gap);
+        return new Clocks.Group(
+                group,
+                highest,
+                mark,
+                settledMicros,
+                list(in, () -> new Clocks.Refusal(in.readVarint(), gap.get())));
     }
 
     private static void write(BinaryWriter out, Chain chain) {

@@ -279,31 +279,13 @@ final class EpochChecker implements AutoCloseable {
         archive.readAgain(readsParts);
     }
 
-    /** No mark tells an epoch that was left that its clock was ahead. */
-    private Optional<Window> windowOf(TableHistory table, TableHistory system) {
-        long end =
-                begun.order()
-                        .correctedMicros()
-                        .map(system.clocks()::aheadSince)
-                        .orElse(Long.MAX_VALUE);
-        return table.window(0)
-                .filter(all -> all.earliestMicros() < end)
-                .map(all ->
-                        new Window(
-                                table.id(),
-                                all.earliestMicros(),
-                                Math.min(all.latestMicros(), end - 1),
-                                all.gaps()));
-    }
-
     private void finish(OldArchive.View view) throws IOException {
         Map<TableId, Window> windows = new TreeMap<>();
         List<Loss> losses = new ArrayList<>();
         Map<Pin, String> known = new HashMap<>();
         String here = "the folder %s in %s".formatted(folder(), view.old().place());
         for (TableHistory table : view.manifest().tables()) {
-            Optional<Window> window =
-                    windowOf(table, view.manifest().table(TableId.NONE).orElse(table));
+            Optional<Window> window = table.window(0);
             window.ifPresent(found -> windows.put(table.id(), found));
             Losses lost = new Losses(view.manifest(), table);
             losses.addAll(lost.ofWindow(0));

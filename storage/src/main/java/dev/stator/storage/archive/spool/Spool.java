@@ -82,7 +82,6 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     /** Of the block that is being written; see {@link SpoolFile#ledGroups}. */
     private final Set<GroupId> ledGroups = new HashSet<>();
 
-    private volatile boolean hasMarked;
     private long writes;
     private boolean isClosed;
 
@@ -117,11 +116,6 @@ public final class Spool implements SpoolIntake, AutoCloseable {
                 && host.isAllowed();
     }
 
-    /** Returns whether it was given a mark in this run. */
-    public boolean hasMarked() {
-        return hasMarked;
-    }
-
     /** Takes the choice of tables from the orders. The next write makes it durable. */
     void obey(ArchiveOrders orders) {
         ordered = SpoolState.Tables.of(orders);
@@ -146,9 +140,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     @Override
     public void give(ArchiveRecord record) {
-        if (record instanceof ArchiveRecord.Mark) {
-            hasMarked = true;
-        }
+
         long bytes = OVERHEAD_BYTES;
         if (record instanceof ArchiveRecord.BasePage page) {
             for (ArchiveRecord.Version version : page.versions()) {

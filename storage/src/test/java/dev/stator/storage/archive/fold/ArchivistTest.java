@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveOrders.Reached;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
@@ -512,24 +513,33 @@ class ArchivistTest {
         ledByAnother.fill(0, 1, 10);
         long first = uploadAndFold(1, "a");
         long second = uploadAndFold(1, "b");
-        archive.jump(100 * DAY);
-        archive.upload(0, log.mark());
-        archive.drain();
+        jumpAndMark(100 * DAY);
         archive.jump(second - archive.nowMicros);
+        archive.confirmClock();
         archive.upload(0, log.mark());
         uploadAndFold(1, "c");
 
         assertThat(log.textsAt(first)).containsExactly("a");
-        assertThat(archive.archivist.status().findings()).isEmpty();
+        assertThat(archive.archivist.status().findings()).noneMatch(finding -> finding.isOpen());
+    }
+
+    private void jumpAndMark(long micros) {
+        archive.jump(micros);
+        long now = archive.nowMicros;
+        Dating dating = new Dating(now, Dating.Doubt.between(now - micros, now));
+        archive.upload(
+                0,
+                new ArchiveRecord.Mark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+        archive.drain();
     }
 
     @Test
     void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
         long first = uploadAndFold(1, "a");
-        archive.jump(DAY / 2);
-        archive.upload(0, log.mark());
-        archive.drain();
+        jumpAndMark(DAY / 2);
         archive.jump(-DAY / 2);
+        archive.confirmClock();
 
         long second = uploadAndFold(1, "b");
 
@@ -544,7 +554,7 @@ class ArchivistTest {
         archive.upload(0, log.mark());
         archive.drain();
         archive.jump(-100 * DAY);
-        archive.drainAfter(RetentionClock.BEHIND_MICROS_MAX);
+        archive.confirmClock();
         ArchiveRecord.Entry entry = log.put(1, "b");
         archive.upload(0, entry, log.mark());
 

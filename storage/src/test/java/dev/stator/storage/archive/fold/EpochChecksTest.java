@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,6 @@ class EpochChecksTest {
     private final Pin pin = backUp("one");
     private boolean isMounted = true;
     private long demand;
-    private Optional<Long> correctedMicros = Optional.empty();
 
     private Place open(String name) throws IOException {
         if (name.equals("former") && !isMounted) {
@@ -64,8 +62,7 @@ class EpochChecksTest {
                                 id,
                                 List.of("present", "former"),
                                 archive.archivist.status().manifest().number(),
-                                List.of(pin),
-                                correctedMicros));
+                                List.of(pin)));
         var _ = archives.check(orders, demand);
         for (int steps = 0; Math.min(archives.checks().step(), archives.step()) == 0; steps++) {
             assertThat(steps).isLessThan(10_000);
@@ -85,16 +82,6 @@ class EpochChecksTest {
         for (String name : store.names(archive.epoch().prefix())) {
             present.create(name, store.read(name));
         }
-    }
-
-    @Test
-    void anEpochThatWasLeftWhileItsClockWasAheadEndsBeforeTheJump() throws IOException {
-        correctedMicros = Optional.of(archive.nowMicros + MINUTE);
-        archive.jump(TestArchive.DAY / 2);
-        backUp("ahead");
-        assertThat(foundAfter(0).windows().values())
-                .singleElement()
-                .matches(window -> window.latestMicros() == pin.micros());
     }
 
     @Test

@@ -97,7 +97,8 @@ class EpochsTest {
                         FeatureLevel.HIGHEST,
                         List.of(),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        0);
         for (int i = 0; i < 20; i++) {
             deposed.step(stale, archive.nowMicros, archive.nowNanos());
         }

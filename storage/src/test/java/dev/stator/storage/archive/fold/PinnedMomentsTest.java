@@ -96,6 +96,7 @@ class PinnedMomentsTest {
         Pin pin = pinNow();
 
         archive.jump(-DAY / 2);
+        archive.confirmClock();
         archive.upload(0, log.mark(), log.put(1, "later"), log.put(3, "new"), log.mark());
         archive.drain();
 
@@ -112,7 +113,7 @@ class PinnedMomentsTest {
         archive.drain();
 
         archive.jump(-30 * DAY);
-        archive.drainAfter(RetentionClock.BEHIND_MICROS_MAX);
+        archive.confirmClock();
         archive.upload(0, log.mark());
 
         assertThat(archive.drain().wantedBases()).isEmpty();

@@ -53,7 +53,7 @@ final class TestArchive {
     boolean isConfirmed = true;
     long checkDemand;
     long inheritedMillis;
-    long doubtedMillis;
+    long confirmedMillis;
     long createdMillis;
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
@@ -122,13 +122,7 @@ final class TestArchive {
             vouched.add(new Vouched(node(node), uploads.get(node)));
         }
         return new ArchiveAssignment(
-                new Claim(
-                        epochNumber,
-                        tokens.getLast(),
-                        tokens,
-                        isConfirmed,
-                        inheritedMillis,
-                        doubtedMillis),
+                new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed, inheritedMillis),
                 vouched,
                 List.copyOf(tables.values()),
                 pins,
@@ -137,7 +131,13 @@ final class TestArchive {
                 level,
                 acceptedLosses,
                 needs,
-                demanded);
+                demanded,
+                confirmedMillis);
+    }
+
+    /** The operator says that the clock is right. */
+    void confirmClock() {
+        confirmedMillis = nowMicros / 1000;
     }
 
     /** Moves the wall clock alone. */

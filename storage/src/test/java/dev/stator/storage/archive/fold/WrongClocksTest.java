@@ -22,12 +22,10 @@ import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the archive gives and refuses after a clock was wrong. */
@@ -105,10 +103,10 @@ class WrongClocksTest {
     @ParameterizedTest
     @ValueSource(longs = {2 * 60 * SECOND, HOUR, YEAR})
     void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
-        fold();
-        archive.upload(1, log.put(1, "a"));
-        long before = archive.nowMicros;
-        archive.upload(1, putOffBy(aheadMicros, 1, "ahead"));
+        long before = fold(log.put(1, "a"));
+        archive.nowMicros += SECOND;
+        Doubt jump = Doubt.between(archive.nowMicros, archive.nowMicros + aheadMicros);
+        archive.upload(1, doubted(putOffBy(aheadMicros, 1, "ahead"), jump));
         archive.drain();
         archive.succeed();
         long after = fold(log.put(2, "b"));
@@ -140,7 +138,7 @@ class WrongClocksTest {
         archive.nowMicros += 30 * SECOND;
         fold();
 
-        assertThat(log.window().gaps()).containsExactly(gap);
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, gap.toMicros()));
         assertThat(log.textsAt(gap.toMicros())).containsExactly("b");
     }
 
@@ -154,14 +152,22 @@ class WrongClocksTest {
         fold(log.put(1, "b"));
         archive.jump(YEAR);
         archive.succeed();
-        Pin pin = pin(fold(log.put(2, "backed up")));
+        Pin pin = pin(fold(doubted(log.put(2, "backed up"), Doubt.between(0, archive.nowMicros))));
         fold(log.put(2, "ahead"));
         assertThat(log.window().contains(first)).isTrue();
         archive.jump(-YEAR);
         archive.succeed();
-        long after = fold(log.put(3, "c"));
+        assertRefused(fold(log.put(3, "c")));
+        assertThat(archive.drain().findings())
+                .anyMatch(
+                        finding -> finding.isOpen() && finding.detail().contains("confirm-clock"));
+        archive.confirmClock();
+        long after = fold();
+        archive.nowMicros += SECOND;
+        fold();
+        assertThat(archive.drain().findings()).noneMatch(Finding::isOpen);
 
-        assertThat(log.window().latestMicros()).isEqualTo(after);
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
         assertThat(log.textsAt(first)).containsExactly("a");
         assertThat(deleted.textsAt(last)).hasSize(1);
         assertThat(log.textsAt(after)).containsExactly("b", "ahead", "c");
@@ -182,49 +188,168 @@ class WrongClocksTest {
         assertThat(log.textsAt(ahead)).containsExactly("b");
     }
 
+    /** Returns a moment with one item, and goes on for a time. */
+    private long momentBefore(long micros) {
+        long moment = fold(log.put(1, "a"));
+        archive.nowMicros += micros;
+        fold();
+        return moment;
+    }
+
     @Test
-    void clocksThatAreFarBehindForAWhileCostNoEarlierMoment() throws IOException {
-        long before = fold(log.put(1, "a"));
-        archive.jump(-YEAR);
+    void marksThatOvertakeAnEntryDoNotShortenItsDoubt() {
+        fold(log.put(1, "a"));
+        long jumped = archive.nowMicros + SECOND;
+        Entry ahead = doubted(putOffBy(HOUR, 1, "ahead"), Doubt.between(jumped, jumped + HOUR));
+        archive.nowMicros += 90 * SECOND;
+        fold();
+        archive.upload(1, ahead);
+        archive.drain();
+        fold();
+
+        assertRefused(jumped + 10 * SECOND);
+    }
+
+    @Test
+    void aJumpThatIsUndoneInTimeKeepsThePastHoweverLateItIsConfirmed() throws IOException {
+        long before = momentBefore(SECOND);
+        archive.jump(HOUR);
+        fold(doubted(log.put(2, "b"), Doubt.between(archive.nowMicros - HOUR, archive.nowMicros)));
+        archive.nowMicros += 2_400 * SECOND;
+        fold();
+        archive.jump(-HOUR);
+        fold();
+        archive.nowMicros += 1_300 * SECOND;
+        fold();
+        archive.confirmClock();
+        long after = fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clocksThatAreFarBehindHideTheWindowUntilTheyReturn(boolean isAt1970) throws IOException {
+        long before = momentBefore(HOUR);
+        Pin pin = pin(archive.nowMicros);
+        long behindMicros = isAt1970 ? archive.nowMicros - 30 * SECOND : YEAR;
+        archive.jump(-behindMicros);
         fold(log.put(1, "behind"));
-        archive.jump(YEAR);
+        assertRefused(before);
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+        archive.succeed();
+        archive.jump(behindMicros);
         long after = fold(log.put(2, "b"));
 
         assertThat(log.textsAt(before)).containsExactly("a");
-        assertRefused(before + 1);
+        assertRefused(pin.micros() + 1);
         assertThat(log.textsAt(after)).containsExactly("behind", "b");
     }
 
-    @Test
-    void aClockThatGoesBackIntoAPauseIsNotBelieved() throws IOException {
-        fold(log.put(1, "a"));
-        archive.nowMicros += DAY / 2;
-        long before = fold(log.put(1, "b"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongJumpBackTakesTheWindowOnceItIsConfirmedOrRunThrough(boolean isConfirmed)
+            throws IOException {
+        long before = momentBefore(5 * HOUR);
         archive.jump(-HOUR);
+        fold(log.put(2, "b"));
+        if (isConfirmed) {
+            archive.confirmClock();
+        } else {
+            archive.nowMicros += HOUR - 60 * SECOND;
+            fold();
+            archive.nowMicros += 60 * SECOND;
+        }
+        long after = fold();
+        archive.succeed();
         fold();
-        Mark behind = mark();
-        archive.jump(HOUR);
-        archive.upload(0, behind);
-        fold(log.put(1, "c"));
 
-        assertThat(log.window().gaps()).isEmpty();
-        assertThat(log.textsAt(before)).containsExactly("b");
+        assertRefused(before);
+        assertRefused(after - SECOND);
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
     }
 
     @Test
-    void anArchiveThatBeganAheadFollowsTheClockAfterAWhile() throws IOException {
+    void aShortJumpBackThatNoLeaderHasSeenTakesTheHourBefore() throws IOException {
+        long before = momentBefore(2 * HOUR);
+        archive.jump(-600 * SECOND);
+        long low = fold(log.put(2, "b"));
+        archive.nowMicros += 601 * SECOND;
+        long after = fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(low - HOUR + SECOND);
+        assertRefused(after - 2 * SECOND);
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aConfirmationChangesNothingWithRightClocksAndDoesNotCoverALaterJump() throws IOException {
+        long before = momentBefore(HOUR);
+        archive.confirmClock();
+        fold(log.put(2, "b"));
+        assertThat(log.window().gaps()).isEmpty();
+        archive.jump(-DAY);
+        fold();
+        archive.jump(DAY);
+        fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+    }
+
+    @Test
+    void aMarkThatIsUploadedLateOrFarBehindAloneRefusesNothing() {
+        fold(log.put(1, "a"));
+        Mark late = mark();
+        archive.jump(-YEAR);
+        Mark behind = mark();
         archive.jump(YEAR);
-        long ahead = fold(log.put(1, "a"));
+        archive.nowMicros += HOUR;
+        fold();
+        archive.upload(1, late);
+        archive.drain();
+        archive.upload(2, behind);
+        archive.drain();
+        fold();
+
+        assertThat(log.window().gaps()).isEmpty();
+        assertThat(archive.drain().findings()).isEmpty();
+    }
+
+    @Test
+    void aLostClusterWhoseClockWasNeverConfirmedGivesItsLastWrites() throws IOException {
+        archive.jump(YEAR);
+        fold(log.put(1, "ahead"));
+        archive.jump(-YEAR);
+        long last = fold(log.put(2, "b"));
+
+        foldLast(last + HOUR);
+
+        assertThat(log.textsAt(last)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aLostClusterWhoseClocksWereBehindGivesItsEarlierMoments() throws IOException {
+        long before = momentBefore(HOUR);
         archive.jump(-YEAR);
         fold(log.put(2, "b"));
-        archive.nowMicros += RetentionClock.BEHIND_MICROS_MAX;
-        long after = fold();
-        assertThat(log.window().latestMicros()).isEqualTo(after);
-        assertThat(log.textsAt(after)).containsExactly("a", "b");
 
-        archive.jump(YEAR);
-        fold();
-        assertRefused(ahead);
+        foldLast(before + DAY);
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+    }
+
+    private void foldLast(long nowMicros) throws IOException {
+        Manifests manifests = new Manifests(archive.epoch());
+        Manifest published = manifests.latestAbove(0).orElseThrow();
+        Manifest.Head head =
+                new Manifest.Head(Manifest.VERSION, published.head().number(), 0, nowMicros, 0, 0);
+        assertThat(
+                        manifests.publish(
+                                new LastFold(archive.epoch(), published, head, 1 << 20, _ -> true)
+                                        .finish()))
+                .isTrue();
     }
 
     @Test
@@ -311,21 +436,7 @@ class WrongClocksTest {
     @Test
     void theLastMomentOfALostClusterBelowTheLevelHasItsLiftedWrites() throws IOException {
         Pin pin = liftBelowTheLevel();
-        Manifests manifests = new Manifests(archive.epoch());
-        Manifest published = manifests.latestAbove(0).orElseThrow();
-        Manifest.Head head =
-                new Manifest.Head(
-                        Manifest.VERSION,
-                        published.head().number(),
-                        0,
-                        archive.nowMicros + 2 * YEAR,
-                        0,
-                        0);
-        assertThat(
-                        manifests.publish(
-                                new LastFold(archive.epoch(), published, head, 1 << 20, _ -> true)
-                                        .finish()))
-                .isTrue();
+        foldLast(archive.nowMicros + 2 * YEAR);
 
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("ahead", "lifted");
         assertThatThrownBy(() -> log.textsAt(archive.nowMicros - SECOND))
@@ -353,51 +464,6 @@ class WrongClocksTest {
         assertThat(clock.micros()).isEqualTo(50 * YEAR);
     }
 
-    private Mark markOf(OneGroup other) {
-        return new Mark(
-                other.group,
-                other.table,
-                other.lsn,
-                KeyRange.ALL,
-                archive.nowMicros,
-                0,
-                new Dating(archive.nowMicros, Doubt.NONE));
-    }
-
-    private OneGroup system() {
-        OneGroup system = new OneGroup(archive, 0);
-        write(system);
-        return system;
-    }
-
-    private void write(OneGroup other) {
-        archive.upload(0, other.put(1, "record"), markOf(other));
-        archive.drain();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"30, 0", "120, 60", "3600, 0", "3600, 700", "3600, 1800", "31536000, 1800"})
-    void aTableThatIsCreatedWhileTheClockIsBehindGivesNoMomentBeforeItsReturn(
-            long behindSeconds, int lastsSeconds) throws IOException {
-        OneGroup system = system();
-        List<Long> wrong = new ArrayList<>(List.of(archive.nowMicros));
-        archive.jump(-behindSeconds * SECOND);
-        write(system);
-        wrong.add(fold(log.put(1, "behind")));
-        for (int passed = 0; passed < lastsSeconds; passed += 30) {
-            archive.nowMicros += 29 * SECOND;
-            write(system);
-            wrong.add(fold());
-        }
-        archive.jump(behindSeconds * SECOND);
-        archive.succeed();
-        write(system);
-        long after = fold(log.put(2, "b"));
-
-        wrong.forEach(this::assertRefused);
-        assertThat(log.textsAt(after)).containsExactly("behind", "b");
-    }
-
     @Test
     void aTableWhoseFirstLeaderAloneIsBehindGivesNoMomentBeforeTheNextMark() throws IOException {
         long created = archive.nowMicros;
@@ -407,38 +473,6 @@ class WrongClocksTest {
 
         assertRefused(created);
         assertThat(log.textsAt(after)).containsExactly("behind");
-    }
-
-    @Test
-    void anIdleTableRefusesWhatABelievedClockHasShownOnceItReturns() {
-        fold(log.put(1, "a"));
-        for (int minute = 0; minute < 90; minute++) {
-            archive.nowMicros += 59 * SECOND;
-            fold();
-        }
-        OneGroup system = system();
-        archive.jump(-HOUR);
-        fold();
-        archive.nowMicros += RetentionClock.BEHIND_MICROS_MAX;
-        write(system);
-        fold();
-        long shown = fold(log.put(1, "later"));
-        archive.jump(HOUR);
-        write(system);
-        fold();
-
-        assertRefused(shown);
-    }
-
-    @Test
-    void theBasesOfANewEpochGiveNoMomentThatTheSystemGroupDoubts() throws IOException {
-        log.lsn = 7;
-        Entry behind = putOffBy(-YEAR, 1, "a");
-        archive.doubtedMillis = archive.nowMicros / 1000;
-        long after = fold(log.base(behind));
-
-        assertRefused(after - SECOND);
-        assertThat(log.textsAt(after)).containsExactly("a");
     }
 
     @Test

@@ -1,0 +1,94 @@
+package dev.stator.core.clock;
+
+import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
+
+import dev.stator.core.format.Dating;
+import dev.stator.core.format.Dating.Doubt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The uncertain interval of one shard, which its leaders add to their entries and marks. It covers
+ * a recent jump of the wall clock against the monotonic clock, and a present difference from half
+ * of all clocks. The shard cannot know which clock is right, so the interval suits either.
+ *
+ * <p>The clocks are read only when a leader needs the interval. So a wrong clock that is corrected
+ * while the shard leads nothing leaves no interval.
+ */
+public final class ClockJumps {
+    /** Several marks tell of a jump, since no other node has a copy of a mark. */
+    private static final long MEMORY_MICROS = TimeUnit.MINUTES.toMicros(5);
+
+    /** A reading of both clocks that takes longer was interrupted. */
+    private static final long READING_MICROS_MAX = TOLERANCE_MICROS / 4;
+
+    private static final int READINGS_MAX = 3;
+
+    private final LongSupplier wallMicros;
+    private final LongSupplier monotonicMicros;
+    private final LongSupplier disputedMicros;
+
+    /**
+     * The last reading of the wall clock, or zero, and how far that was above the monotonic one.
+     */
+    private long lastMicros;
+
+    private long offsetMicros;
+    private long jumpedAtMonotonicMicros;
+    private Doubt ofJumps = Doubt.NONE;
+    private Doubt present = Doubt.NONE;
+
+    /**
+     * @param disputedMicros see {@link ClockMajority#disputedMillis}
+     */
+    public ClockJumps(
+            LongSupplier wallMicros, LongSupplier monotonicMicros, LongSupplier disputedMicros) {
+        this.wallMicros = wallMicros;
+        this.monotonicMicros = monotonicMicros;
+        this.disputedMicros = disputedMicros;
+    }
+
+    /** Returns the interval for what is made at this reading of the wall clock. */
+    public Doubt doubtAt(long nowMicros) {
+        for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
+            long monotonic = monotonicMicros.getAsLong();
+            long wall = wallMicros.getAsLong();
+            long disputed = disputedMicros.getAsLong();
+            if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
+                read(wall, monotonic, disputed);
+                break;
+            }
+        }
+        return present;
+    }
+
+    private void read(long wall, long monotonic, long disputed) {
+        if (monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
+            ofJumps = Doubt.NONE;
+        }
+        long expected = monotonic + offsetMicros;
+        boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
+        if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
+            ofJumps =
+                    wall > expected
+                            ? ofJumps.and(Doubt.between(expected, wall))
+                            : afterSetBack(expected, wall);
+            jumpedAtMonotonicMicros = monotonic;
+        }
+        lastMicros = wall;
+        offsetMicros = wall - monotonic;
+        present = disputed == 0 ? ofJumps : ofJumps.and(Doubt.between(wall, wall + disputed));
+    }
+
+    private Doubt afterSetBack(long fromMicros, long toMicros) {
+        long micros = fromMicros - toMicros;
+        if (micros > Dating.SET_BACK_MICROS_MAX) {
+            return ofJumps.below(toMicros); // The archive sees so long a jump by itself.
+        }
+        boolean undoes =
+                Math.abs(ofJumps.toMicros() - ofJumps.fromMicros() - micros) <= TOLERANCE_MICROS;
+        return undoes
+                ? new Doubt(ofJumps.fromMicros(), fromMicros, false)
+                : ofJumps.and(new Doubt(toMicros - Dating.AHEAD_BEFORE_MICROS, fromMicros, false));
+    }
+}

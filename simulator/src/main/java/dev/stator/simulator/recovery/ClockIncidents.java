@@ -1,0 +1,240 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.format.Dating;
+import dev.stator.core.operations.admin.OperatorRequest;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.admin.ArchiveCall.LossKind;
+import dev.stator.model.admin.ControlCall.ConfirmClock;
+import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.recovery.Promises.Moment;
+import dev.stator.simulator.recovery.Promises.Table;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Sets the wall clocks of a cluster wrong, and corrects them. One wrong clock costs no point in
+ * time. If all are wrong, the checker excuses only what docs/adr/clocks.md names.
+ */
+final class ClockIncidents {
+    private static final List<Duration> ERRORS =
+            List.of(
+                    Duration.ofMinutes(2),
+                    Duration.ofHours(1),
+                    Duration.ofDays(40),
+                    Duration.ofDays(365));
+    private static final List<Duration> RUN_AHEAD_ERRORS =
+            List.of(Duration.ofSeconds(8), Duration.ofMinutes(2), Duration.ofMinutes(20));
+    private static final Duration SET_BACK_MAX =
+            Duration.of(Dating.SET_BACK_MICROS_MAX, ChronoUnit.MICROS);
+    private static final Duration AHEAD_BEFORE =
+            Duration.of(Dating.AHEAD_BEFORE_MICROS, ChronoUnit.MICROS);
+
+    /** A gap begins at the last watermark, which is no older than this. */
+    private static final Duration MARGIN = Duration.ofMinutes(1);
+
+    private final Site site;
+    private final Api api;
+    private final SplittableRandom random;
+    private final ClaimChecker claims;
+    private final Restores restores;
+
+    ClockIncidents(Site site) {
+        this.site = site;
+        this.api = site.api;
+        this.random = site.random;
+        this.claims = new ClaimChecker(site);
+        this.restores = new Restores(site);
+    }
+
+    /** One clock or all are wrong for some seconds. */
+    void jump(boolean isAhead) {
+        Duration size = site.any(ERRORS);
+        Duration error = isAhead ? size : size.negated();
+        boolean isAll = random.nextBoolean();
+        boolean followsMost = random.nextBoolean();
+        List<SimulatedNode> nodes =
+                isAll ? site.cluster.nodes() : List.of(site.any(site.cluster.nodes()));
+        site.cluster.dateAsAt(followsMost ? FeatureLevel.HIGHEST : FeatureLevel.DATINGS);
+        site.simulation.happened(
+                isAhead ? RareEvent.WALL_CLOCK_HOURS_AHEAD : RareEvent.WALL_CLOCK_HOURS_BEHIND);
+        long beganMillis = api.nowMillis();
+        setClocks(nodes, error);
+        boolean restarts = random.nextInt(4) == 0;
+        if (restarts) {
+            site.restart();
+        }
+        site.writer.burst(Writer.BURST);
+        List<Long> times = new ArrayList<>(List.of(api.nowMillis()));
+        Duration wrongFor = Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6));
+        long rightMillis = api.nowMillis() + wrongFor.toMillis();
+        site.simulation.after(wrongFor.toNanos(), () -> setClocks(nodes, Duration.ZERO));
+        Operator operator = new Operator(isAll && isAhead, rightMillis);
+        List<Table> older = List.copyOf(site.promises.tables);
+        switch (random.nextInt(4)) {
+            case 0 -> site.backUp(site.any(site.promises.tables));
+            case 1 -> claims.replaceTable(() -> api.pass(wrongFor));
+            default -> {}
+        }
+        api.until("right clocks", () -> api.nowMillis() > rightMillis);
+        site.writer.burst(Writer.BURST);
+        times.add(api.nowMillis());
+        api.pass(Duration.ofSeconds(random.nextInt(5)));
+        if (!(isAll && restarts)) {
+            restores.failureOf(new Moment(site.any(site.promises.tables), site.any(times)));
+        }
+        resume(operator, times);
+        site.cluster.dateAsAt(FeatureLevel.HIGHEST);
+        if (!isAll && followsMost) {
+            times.forEach(millis ->
+                    site.promises.moments.add(
+                            new Moment(
+                                    site.any(
+                                            older.stream()
+                                                    .filter(site.promises.tables::contains)
+                                                    .toList()),
+                                    millis)));
+        } else if (size.compareTo(SET_BACK_MAX) <= 0) {
+            release(beganMillis - size.plus(AHEAD_BEFORE).toMillis());
+        } else if (isAhead) {
+            release(isAll && restarts ? 0 : beganMillis);
+        } else {
+            release(beganMillis - (isAll ? SET_BACK_MAX.toMillis() : 0));
+        }
+    }
+
+    /** All clocks are behind from a start on. */
+    void runBehind() {
+        if (random.nextInt(3) == 0) {
+            // Downtime leaves the time of retention behind.
+            site.stop();
+            api.pass(Duration.ofMinutes(20));
+            site.start();
+            api.pass(Duration.ofMinutes(random.nextInt(2) * 3L));
+        }
+        Keeping right = site.archive().keeping();
+        Duration error = site.any(ERRORS);
+        List<Long> times = new ArrayList<>(List.of(site.awaitWindows()));
+        site.stop();
+        setClocks(site.cluster.nodes(), error.negated());
+        boolean keepsPlace = random.nextInt(3) == 0;
+        site.restart(keepsPlace ? right : right.at(site.newName("place")));
+        site.createTable();
+        for (int i = 0; i < 2; i++) {
+            times.add(api.nowMillis());
+            site.writer.burst(2 * Writer.BURST);
+            api.pass(Duration.ofSeconds(random.nextInt(8)));
+        }
+        boolean stops = random.nextInt(3) > 0;
+        if (stops) {
+            site.stop();
+        }
+        setClocks(site.cluster.nodes(), Duration.ZERO);
+        // A new table or epoch has no earlier time that the slow clocks could contradict.
+        List<Table> tables = site.promises.tables;
+        (keepsPlace ? List.of(tables.getLast()) : tables)
+                .forEach(table -> table.writes().excuse(0, api.nowMillis()));
+        if (stops) {
+            site.restart(random.nextInt(3) == 0 ? right.at(site.newName("place")) : right);
+        }
+        resume(new Operator(false, 0), times);
+        if (keepsPlace && site.archive().keeping().equals(right)) {
+            release(
+                    times.getFirst()
+                            - (error.compareTo(SET_BACK_MAX) <= 0
+                                            ? error.plus(AHEAD_BEFORE)
+                                            : SET_BACK_MAX)
+                                    .toMillis());
+        } else {
+            site.promises.moments.clear();
+            api.losses().stream()
+                    .filter(loss -> loss.kind() == LossKind.WINDOW)
+                    .forEach(site::accept);
+        }
+    }
+
+    /** All clocks are ahead during one run, and right in the next. */
+    void runAhead() {
+        Duration error = site.any(RUN_AHEAD_ERRORS);
+        long beganMillis = api.nowMillis();
+        site.stop(site.any(List.of(SimulatedNode.Crash.values())));
+        setClocks(site.cluster.nodes(), error);
+        api.pass(Duration.ofSeconds(1));
+        site.start();
+        List<Long> times = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            site.writer.burst(Writer.BURST);
+            times.add(api.nowMillis());
+            api.pass(Duration.ofSeconds(2 + 70L * random.nextInt(2)));
+        }
+        site.stop(SimulatedNode.Crash.PROCESS);
+        setClocks(site.cluster.nodes(), Duration.ZERO);
+        // Nothing shows a clock that was ahead once its timestamps have passed.
+        if (error.compareTo(MARGIN) < 0 || random.nextBoolean()) {
+            api.pass(error.plusSeconds(random.nextInt(300)));
+            site.promises.tables.forEach(
+                    table -> table.writes().excuse(beganMillis, api.nowMillis()));
+        }
+        site.start();
+        resume(new Operator(true, api.nowMillis()), times);
+        release(error.compareTo(SET_BACK_MAX) <= 0 ? beganMillis - AHEAD_BEFORE.toMillis() : 0);
+    }
+
+    private void setClocks(List<SimulatedNode> nodes, Duration error) {
+        site.note(
+                "the clocks of %s are off by %s"
+                        .formatted(nodes.stream().map(SimulatedNode::name).toList(), error));
+        nodes.forEach(node -> node.wallClock().setErrorMillis(error.toMillis()));
+    }
+
+    /** Confirms the clock again and again, from some seconds after its correction on. */
+    private final class Operator {
+        private boolean isNeeded;
+
+        Operator(boolean isNeeded, long rightMillis) {
+            this.isNeeded = isNeeded;
+            confirmAfter(
+                    Duration.ofMillis(Math.max(0, rightMillis - api.nowMillis()))
+                            .plusSeconds(3 + random.nextInt(10)));
+        }
+
+        private void confirmAfter(Duration time) {
+            site.simulation.after(
+                    time.toNanos(),
+                    () -> {
+                        if (isNeeded) {
+                            api.send(
+                                    new OperatorRequest(
+                                            Operation.CONFIRM_CLOCK, new ConfirmClock()),
+                                    _ -> {});
+                            confirmAfter(Duration.ofSeconds(2));
+                        }
+                    });
+        }
+    }
+
+    /** Waits for new points in time, and restores those of the incident unless they are refused. */
+    private void resume(Operator operator, List<Long> times) {
+        claims.checkObjects();
+        site.awaitWindows();
+        operator.isNeeded = false;
+        for (Table table : site.promises.tables) {
+            times.forEach(millis -> claims.check(new Moment(table, millis)));
+        }
+    }
+
+    /** The moments from one on may be refused for the clock. */
+    private void release(long fromMillis) {
+        site.promises.moments.removeIf(moment ->
+                moment.millis() >= fromMillis - MARGIN.toMillis()
+                        && restores.failureOf(moment)
+                                .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
+                                .isPresent());
+    }
+}
