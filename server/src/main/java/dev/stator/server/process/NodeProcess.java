@@ -66,7 +66,6 @@ import dev.stator.server.rpc.RpcMetrics;
 import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
-import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.MonotonicClock;
@@ -93,7 +92,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -259,7 +257,8 @@ final class NodeProcess implements RunningServer {
         Routers own = newRouters(self, nodes, levels, transport, throttling);
         routers = Optional.of(own);
         connectRegions(own, levels);
-        News news = new News(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
+        NodeNews news =
+                new NodeNews(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
@@ -294,18 +293,18 @@ final class NodeProcess implements RunningServer {
         return server;
     }
 
-    private void watchCredentials(AccessKeys keys, NodeId self, Genesis genesis, News news) {
+    private void watchCredentials(AccessKeys keys, NodeId self, Genesis genesis, NodeNews news) {
         watch.alarms().add(keys::conditions);
         if (config.self().roles().has(NodeRole.ROUTER)) {
-            var part = new CredentialComparison(self, genesis.clusterId(), news.transport);
+            var part = new CredentialComparison(self, genesis.clusterId(), news.transport());
             comparison = Optional.of(part);
             watch.alarms()
                     .add(() ->
-                            news.levels.inForce() < FeatureLevel.POLICIES
+                            news.levels().inForce() < FeatureLevel.POLICIES
                                     ? List.of()
                                     : part.look(
                                             keys.identities().digest(),
-                                            news.nodes.present().nodes(),
+                                            news.nodes().present().nodes(),
                                             System.nanoTime()));
         }
     }
@@ -407,7 +406,7 @@ final class NodeProcess implements RunningServer {
             NodeFiles files,
             Transport transport,
             Routers own,
-            News news,
+            NodeNews news,
             NodeThreads threads)
             throws IOException {
         return new NodeRuntime(
@@ -537,55 +536,6 @@ final class NodeProcess implements RunningServer {
      */
     private int offeredLevel(NodeFiles files) {
         return Math.max(settings.get(Setting.FEATURE_LEVEL), files.featureLevel());
-    }
-
-    private record News(
-            AnnouncedLevels levels,
-            RpcTransport transport,
-            KnownNodes nodes,
-            WallClocks clocks,
-            KnownThrottling throttling,
-            BooleanSupplier withdrawn)
-            implements ClusterNews {
-        @Override
-        public boolean isWithdrawn() {
-            return withdrawn.getAsBoolean();
-        }
-
-        @Override
-        public boolean mayLead() {
-            return clocks.isRight();
-        }
-
-        @Override
-        public long agreedMillis() {
-            return clocks.agreedMillis();
-        }
-
-        @Override
-        public long leaderMillis() {
-            return clocks.leaderMillis(levels.inForce());
-        }
-
-        @Override
-        public long disputedMillis() {
-            return clocks.disputedMillis(levels.inForce());
-        }
-
-        @Override
-        public int offeredLevel() {
-            return transport.offeredLevel();
-        }
-
-        @Override
-        public void levelInForce(int level) {
-            levels.raise(level);
-        }
-
-        @Override
-        public void nodesKnown(NodeList present) {
-            nodes.take(present);
-        }
     }
 
     /**

@@ -181,14 +181,14 @@ final class AdminProcess {
         process.after(
                 process.node().clock().realNanos(TICK_NANOS),
                 () -> {
-                    admin.tick(process.clockNanos(), process.clocks().agreedMillis());
+                    admin.tick(process.clockNanos(), process.agreedMillis());
                     process.memDs().tick(process.clockNanos());
                     start();
                 });
     }
 
     void receive(Envelope envelope) {
-        admin.receive(envelope, process.clockNanos(), process.clocks().agreedMillis());
+        admin.receive(envelope, process.clockNanos(), process.agreedMillis());
     }
 
     /** Told by another thread of the node, and so after a while. */
@@ -197,9 +197,6 @@ final class AdminProcess {
                 0,
                 () ->
                         admin.systemLeadership(
-                                ballotRound,
-                                leads,
-                                process.clockNanos(),
-                                process.clocks().agreedMillis()));
+                                ballotRound, leads, process.clockNanos(), process.agreedMillis()));
     }
 }

@@ -23,7 +23,11 @@ interface ArchiveHost extends ProcessTime {
 
     long wallClockMillis();
 
-    ClockProcess clocks();
+    /** Returns the time of most nodes. */
+    long agreedMillis();
+
+    /** Returns the time of the node's leaders. */
+    long leaderMillis();
 
     /** Runs the action when the store has the batches given so far, and no later ones. */
     void afterBatches(Runnable action);

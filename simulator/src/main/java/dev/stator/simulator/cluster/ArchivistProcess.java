@@ -72,7 +72,7 @@ final class ArchivistProcess {
         if (assignment == null) {
             return IDLE_NANOS;
         }
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.clocks().agreedMillis());
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.agreedMillis());
         boolean hasMore = archivist.step(assignment, nowMicros, process.clockNanos());
         status = Optional.of(WrongArchives.plant(process.bug(), archivist.status()));
         return hasMore ? 0 : IDLE_NANOS;

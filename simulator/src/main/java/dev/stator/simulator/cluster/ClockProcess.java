@@ -3,8 +3,10 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.clock.ClockComparison;
 import dev.stator.core.clock.ClockMajority;
 import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -18,73 +20,78 @@ final class ClockProcess {
     /** A connection that is down is tried so often, and begins with a reading. */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final NodeProcess process;
-    private final SimulatedNode node;
+    /** One run of a node. */
+    interface Host extends ArchiveHost {
+        /** Returns the other nodes, and whether each runs. */
+        Map<NodeId, Boolean> others();
+
+        /** Returns the comparison of another node, if that has a process and can be reached. */
+        Optional<ClockProcess> clocksOf(NodeId other);
+
+        Latency latency();
+
+        /** Returns the feature level by which leaders choose their time. */
+        int leadersLevel();
+    }
+
+    private final Host host;
     private final SplittableRandom random;
     private final ClockComparison comparison = new ClockComparison();
     private final Map<NodeId, Long> sentMillis = new TreeMap<>();
     private ClockMajority majority = ClockMajority.NONE;
 
-    ClockProcess(NodeProcess process) {
-        this.process = process;
-        this.node = process.node();
-        this.random = new SplittableRandom(node.id().low() + node.starts());
+    ClockProcess(Host host, long seed) {
+        this.host = host;
+        this.random = new SplittableRandom(seed);
     }
 
     void start() {
-        for (SimulatedNode other : node.cluster().nodes()) {
-            Long lastMillis = sentMillis.remove(other.id());
-            if (other == node
-                    || !other.isRunning()
-                    || !node.cluster().network().reaches(node.id(), other.id())) {
-                continue;
-            }
-            boolean isDue =
-                    lastMillis == null
-                            || monotonicMillis() - lastMillis >= ClockComparison.SEND_EVERY_MILLIS;
-            sentMillis.put(
-                    other.id(), lastMillis == null || isDue ? monotonicMillis() : lastMillis);
-            if (isDue) {
-                long wallMillis = node.wallClockMillis();
-                comparison.sent(other.id(), wallMillis, monotonicMillis());
-                send(other, its -> its.hear(this, wallMillis));
-            }
-        }
-        process.after(CONNECT_NANOS, this::start);
+        host.others()
+                .forEach((other, runs) -> {
+                    Long lastMillis = sentMillis.get(other);
+                    if (!runs || host.clocksOf(other).isEmpty()) {
+                        sentMillis.remove(other);
+                    } else if (lastMillis == null
+                            || monotonicMillis() - lastMillis
+                                    >= ClockComparison.SEND_EVERY_MILLIS) {
+                        long wallMillis = host.wallClockMillis();
+                        sentMillis.put(other, monotonicMillis());
+                        comparison.sent(other, wallMillis, monotonicMillis());
+                        send(other, its -> its.hear(this, wallMillis));
+                    }
+                });
+        host.after(CONNECT_NANOS, this::start);
     }
 
-    private void send(SimulatedNode to, Consumer<ClockProcess> arrival) {
-        SimulatedNetwork network = node.cluster().network();
-        to.clocks()
-                .filter(_ -> network.reaches(node.id(), to.id()))
+    private void send(NodeId to, Consumer<ClockProcess> arrival) {
+        host.clocksOf(to)
                 .ifPresent(its ->
-                        its.process.after(
-                                network.latency().draw(random), () -> arrival.accept(its)));
+                        its.host.after(host.latency().draw(random), () -> arrival.accept(its)));
     }
 
     private void hear(ClockProcess sender, long itsMillis) {
-        comparison.heard(sender.node.id(), itsMillis, monotonicMillis());
+        comparison.heard(sender.host.id(), itsMillis, monotonicMillis());
         judge();
-        long aheadMillis = itsMillis - node.wallClockMillis();
+        long aheadMillis = itsMillis - host.wallClockMillis();
         send(
-                sender.node,
+                sender.host.id(),
                 its -> {
                     if (its == sender) {
-                        its.comparison.answered(node.id(), aheadMillis, its.monotonicMillis());
+                        its.comparison.answered(host.id(), aheadMillis, its.monotonicMillis());
                         its.judge();
                     }
                 });
     }
 
     private void judge() {
-        majority = comparison.majority(node.wallClockMillis(), monotonicMillis());
+        majority = comparison.majority(host.wallClockMillis(), monotonicMillis());
         if (!majority.mayLead()) {
-            node.simulation().happened(RareEvent.CLOCK_OUTVOTED);
+            host.simulation().happened(RareEvent.CLOCK_OUTVOTED);
         }
     }
 
     private long monotonicMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(node.clock().nanos());
+        return TimeUnit.NANOSECONDS.toMillis(host.clock().nanos());
     }
 
     boolean mayLead() {
@@ -92,13 +99,12 @@ final class ClockProcess {
     }
 
     long agreedMillis() {
-        return majority.agreedMillis(node.wallClockMillis(), monotonicMillis());
+        return majority.agreedMillis(host.wallClockMillis(), monotonicMillis());
     }
 
     long leaderMillis() {
-        int level =
-                Math.min(node.cluster().leadersLevel(), node.cluster().versions().inForceAt(node));
-        return majority.leaderMillis(node.wallClockMillis(), monotonicMillis(), level);
+        return majority.leaderMillis(
+                host.wallClockMillis(), monotonicMillis(), host.leadersLevel());
     }
 
     long disputedMillis() {

@@ -21,6 +21,7 @@ import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -36,6 +37,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +51,7 @@ import java.util.function.Consumer;
  * router, put together as the server does it. What it has planned is not done any more once it has
  * ended, and waits while it is paused.
  */
-final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
+final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     /** What comes within this time goes into the same batch as what waited. */
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
 
@@ -92,7 +94,7 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
             throws IOException {
         this.node = node;
         this.files = files;
-        this.clocks = new ClockProcess(this);
+        this.clocks = new ClockProcess(this, node.id().low() + node.starts());
         this.store = store;
         this.spool =
                 node.cluster().archive().map(given -> new SpoolProcess(this, files, given, shards));
@@ -487,9 +489,44 @@ final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
         storeProcess.afterBatches(action);
     }
 
-    @Override
-    public ClockProcess clocks() {
+    ClockProcess clocks() {
         return clocks;
+    }
+
+    @Override
+    public long agreedMillis() {
+        return clocks.agreedMillis();
+    }
+
+    @Override
+    public long leaderMillis() {
+        return clocks.leaderMillis();
+    }
+
+    @Override
+    public Map<NodeId, Boolean> others() {
+        Map<NodeId, Boolean> others = new LinkedHashMap<>();
+        node.cluster().nodes().forEach(each -> others.put(each.id(), each.isRunning()));
+        others.remove(node.id());
+        return others;
+    }
+
+    @Override
+    public Optional<ClockProcess> clocksOf(NodeId other) {
+        return node.cluster()
+                .node(other)
+                .clocks()
+                .filter(_ -> node.cluster().network().reaches(node.id(), other));
+    }
+
+    @Override
+    public Latency latency() {
+        return node.cluster().network().latency();
+    }
+
+    @Override
+    public int leadersLevel() {
+        return Math.min(node.cluster().leadersLevel(), node.cluster().versions().inForceAt(node));
     }
 
     @Override

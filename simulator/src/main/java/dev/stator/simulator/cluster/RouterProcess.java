@@ -89,7 +89,7 @@ final class RouterProcess {
         process.after(
                 process.node().clock().realNanos(TICK_NANOS),
                 () -> {
-                    router.tick(process.clockNanos(), process.clocks().agreedMillis());
+                    router.tick(process.clockNanos(), process.agreedMillis());
                     router.flush();
                     start();
                 });
@@ -115,20 +115,20 @@ final class RouterProcess {
                             request,
                             new Caller(call.accountId(), Caller.INTERNAL_KEY, region),
                             process.clockNanos(),
-                            process.clocks().agreedMillis());
+                            process.agreedMillis());
                     router.flush();
                 });
     }
 
     /** An operator asks the control plane. */
     void administer(AdminRequest request, Consumer<AdminResponse> then) {
-        router.administer(request, then, process.clockNanos(), process.clocks().agreedMillis());
+        router.administer(request, then, process.clockNanos(), process.agreedMillis());
         router.flush();
     }
 
     /** The worker of jobs writes a batch. */
     void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
-        router.load(table, rows, then, process.clockNanos(), process.clocks().agreedMillis());
+        router.load(table, rows, then, process.clockNanos(), process.agreedMillis());
         router.flush();
     }
 

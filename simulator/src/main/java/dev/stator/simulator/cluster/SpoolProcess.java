@@ -105,7 +105,7 @@ final class SpoolProcess {
                         process.bug(),
                         spool,
                         () ->
-                                TimeUnit.MILLISECONDS.toMicros(process.clocks().leaderMillis())
+                                TimeUnit.MILLISECONDS.toMicros(process.leaderMillis())
                                         - settleLagMicros);
         return new SpoolPort() {
             @Override
@@ -169,7 +169,7 @@ final class SpoolProcess {
 
         @Override
         public long wallClockMillis() {
-            return process.clocks().leaderMillis();
+            return process.leaderMillis();
         }
 
         @Override
