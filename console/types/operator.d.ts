@@ -564,6 +564,12 @@ interface ClockConfirmed {
   Time: string;
 }
 
+interface ArchiveChecked {
+  Problems: Array<string>;
+  Unknown: Array<string>;
+  Reading: boolean;
+}
+
 interface Remarks {
   Remarks: Array<string>;
 }
@@ -606,6 +612,7 @@ interface OperatorCallAnswers {
   ListLosses: LossListing;
   AcceptLoss: LossListing;
   ConfirmClock: ClockConfirmed;
+  CheckArchive: ArchiveChecked;
   ListRemarks: Remarks;
   ListEvents: Events;
 }

@@ -312,6 +312,7 @@ class AccountsTest {
                     AcceptLoss     | {"Id":"x"}                    | is not lost
                     AcceptLoss     | {"Id":""}                     | Id must name a loss
                     ConfirmClock   | {}                            | "Time":
+                    CheckArchive   | {"Place":"/x","Run":1}        | and not in /x
                     ListLosses     | {}                            | "LostBackups":0
                     ListLosses     | {"Limit":-1}                  | is negative or out of range
                     CancelJob      | {"Job":987}                   | no job 987

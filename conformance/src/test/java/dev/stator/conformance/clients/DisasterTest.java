@@ -149,6 +149,8 @@ class DisasterTest {
             assertThat(restore(0, archive, "--dry-run", "--to=" + early))
                     .contains(
                             "table late: it was created after that time",
+                            "lost      all triggers",
+                            "table orders: without any triggers",
                             "this restores 2 tables and 1 backup")
                     .doesNotContain("transactions");
             assertThat(first.listTables().tableNames()).isEmpty();
@@ -298,6 +300,20 @@ class DisasterTest {
         assertThat(verify(0, archive, keyFlag(), "--backup=" + backup))
                 .contains("intact", earlyItems.size() + " items");
         assertThat(verify(2, archive)).contains("no key file is configured");
+    }
+
+    @Test
+    void verifyWithOtherKeysDoesNotContinueAnInterruptedRun() throws Exception {
+        Path both =
+                Files.writeString(
+                        directory.resolve("both"), "6b".repeat(32) + "\n" + "5a".repeat(32));
+        String state = "--state=" + directory.resolve("keys.state");
+        // A run that fails before its verdict keeps its progress.
+        List<String> words = List.of("verify", "--archive=" + archive, "--backup=none", state);
+        run(1, Stream.concat(words.stream(), Stream.of("--archive-key-file=" + both)).toList());
+
+        assertThat(run(1, Stream.concat(words.stream(), Stream.of(keyFlag())).toList()))
+                .contains("starting over");
     }
 
     @Test

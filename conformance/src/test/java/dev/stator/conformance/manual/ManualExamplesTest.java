@@ -281,6 +281,8 @@ class ManualExamplesTest {
                     s3
                             + "put-bucket-lifecycle-configuration --bucket backups"
                             + " --lifecycle-configuration file://rule.json");
+            // The tutorial's directory was not copied into the bucket.
+            page.runNext(1);
         }
 
         /** Stator, started as in the Compose file, also plays the DynamoDB Local that has data. */

@@ -18,6 +18,7 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.AskArchiveSettings;
 import dev.stator.core.wire.Message.OrderSpool;
 import dev.stator.core.wire.MetadataMessage.AskUsage;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
@@ -172,6 +173,8 @@ public final class AutoAdmin {
                                     self,
                                     envelope.from(),
                                     new UsageTold(callId, surroundings.host().usage())));
+            case AskArchiveSettings ask ->
+                    send.accept(new Envelope(self, envelope.from(), spool.settings(ask)));
             case OrderSpool order ->
                     spool.take(envelope.from().node(), order)
                             .ifPresent(

@@ -31,6 +31,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.HealingMessage.NeedTold;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.ArchiveSettingsTold;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.ReplicaDropped;
 import dev.stator.core.wire.Message.ReplicaHosted;
@@ -228,6 +229,7 @@ final class Tenure {
             case JobCall.RestoreArchivedTable restore -> recovery.answer(restore, reply);
             case ArchiveCall.DescribeArchive describe -> archive.describe(describe, reply);
             case ControlCall.ConfirmClock confirm -> archive.confirmClock(confirm, reply);
+            case ControlCall.CheckArchive check -> archive.check(check, reply);
             case ControlCall.ListEvents _ -> context.answerAsLeader(context.journal()::list, reply);
             case ControlCall.ListRemarks list -> tables.answer(list, reply);
             case ControlCall.AboutBackups<?> about -> backups.answer(about, reply);
@@ -244,6 +246,7 @@ final class Tenure {
             case NeedTold answer -> nodes.told(answer);
             case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
+            case ArchiveSettingsTold told -> archive.told(from, told);
             case TablesTaken answer -> {
                 if (context.feed().taken(from, answer)) {
                     tables.advance();

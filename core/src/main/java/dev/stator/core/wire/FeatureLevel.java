@@ -33,7 +33,7 @@ import java.util.Optional;
  *     repairs of damaged replicas in place, the scrub, the archive
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
- *     change logs and of deleted tables' streams
+ *     change logs and of deleted tables' streams, the check of the archive's place
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -221,6 +221,9 @@ public final class FeatureLevel {
 
     /** A leader whose wall clock differs from most others dates its entries by theirs. */
     public static final int AGREED_TIME = 11;
+
+    /** Nodes tell where they archive, and operators can check that no other place is needed. */
+    public static final int ARCHIVE_CHECKS = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

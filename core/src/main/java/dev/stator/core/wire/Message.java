@@ -125,6 +125,17 @@ public sealed interface Message
             since = FeatureLevel.ARCHIVE)
     record SpoolReported(long callId, ArchiveReport report) implements AboutSpool {}
 
+    /** Asks a node where it archives, and with which key. */
+    @Tag(value = 5, since = FeatureLevel.ARCHIVE_CHECKS)
+    record AskArchiveSettings(long callId) implements AboutSpool {}
+
+    /**
+     * @param place empty if the node has no archive
+     * @param keyId empty if it does not encrypt
+     */
+    @Tag(value = 6, since = FeatureLevel.ARCHIVE_CHECKS)
+    record ArchiveSettingsTold(long callId, String place, String keyId) implements AboutSpool {}
+
     /** Between two storage nodes. */
     @Tag(value = 2, since = FeatureLevel.FIRST)
     @To(Address.Role.STORAGE)

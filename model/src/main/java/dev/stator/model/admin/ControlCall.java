@@ -52,6 +52,37 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
     @Tag(190)
     record ClockConfirmed(Instant time) implements Answer {}
 
+    /**
+     * Asks whether one place has all that the cluster needs of its archive.
+     *
+     * @param place a directory's absolute path, or a bucket with " at " and its endpoint, if any
+     * @param run a random number. Its first call begins a check, and later ones ask for the result
+     */
+    @Tag(value = 84, since = 11)
+    record CheckArchive(String place, int run) implements ControlCall<ArchiveChecked> {}
+
+    /**
+     * @param problems the first reasons why the place is not enough
+     * @param unknown the first reasons why that is not known yet
+     * @param reading whether objects are being read without errors, which may take hours
+     */
+    @Tag(84)
+    record ArchiveChecked(List<String> problems, List<String> unknown, boolean reading)
+            implements Answer {
+        public ArchiveChecked {
+            problems = List.copyOf(problems);
+            unknown = List.copyOf(unknown);
+        }
+
+        public static ArchiveChecked failed(String problem) {
+            return new ArchiveChecked(List.of(problem), List.of(), false);
+        }
+
+        public boolean hasPassed() {
+            return problems.isEmpty() && unknown.isEmpty();
+        }
+    }
+
     /** Asks what an operator should know, although it leaves the cluster healthy. */
     @Tag(value = 160, since = 10)
     record ListRemarks() implements ControlCall<Remarks> {}

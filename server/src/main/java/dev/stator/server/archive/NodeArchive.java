@@ -51,6 +51,11 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     }
 
     @Override
+    public String keyId() {
+        return access.seal().keyId();
+    }
+
+    @Override
     public String location() {
         return access.location();
     }

@@ -4,7 +4,6 @@ import dev.stator.core.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
 import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
-import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchivedMoments.Loss;
@@ -55,7 +54,10 @@ final class ArchiveVerification {
                         VerifyState.open(
                                 choice,
                                 archive.origin().subject() + " " + wanted,
-                                "epoch " + archive.origin().old().epoch(),
+                                // What one key file has opened says nothing about another.
+                                archive.origin().old().epoch()
+                                        + " "
+                                        + archive.origin().place().seal().fingerprint(),
                                 archive.origin().directories(),
                                 console::note)) {
             boolean isSound =
@@ -73,7 +75,7 @@ final class ArchiveVerification {
         archive.checkAll(state);
         return archive.read(view -> {
             Inventory inventory = archive.inventoryOf(view);
-            return report(inventory.plan(Optional.empty(), List.of()), inventory);
+            return report(inventory.promised(), inventory);
         });
     }
 
@@ -86,52 +88,38 @@ final class ArchiveVerification {
                                 summary.old().cluster(),
                                 Instant.ofEpochMilli(summary.writtenMillis())));
         summary.damage().forEach(damage -> say("damage    " + damage));
+        List<String> unread = inventory.unreadEpochs();
+        unread.forEach(error -> say("unread    " + error));
         summary.notes().forEach(note -> say("note      " + note));
         say("");
         say(ROW.formatted("state", "account", "what"));
-        boolean isSound = summary.damage().isEmpty();
+        boolean isSound = summary.damage().isEmpty() && unread.isEmpty();
+        boolean hasLost = false;
         for (Planned planned : plan.entries()) {
             Entry entry = planned.entry();
-            String state = entry.state() == State.LOST ? "lost" : "intact";
-            String what;
-            switch (planned) {
-                case OldBackup old -> {
-                    if (entry.state() == State.LEFT_OUT) {
-                        state = "left out";
-                    } else if (entry.state() == State.READY
-                            && !old.backup()
-                                    .moment()
-                                    .flatMap(TableMoment::old)
-                                    .equals(Optional.of(summary.old()))) {
-                        state = "elsewhere";
-                    }
-                    what = nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
-                }
-                case OldTable(var _, TableRecord record) -> {
-                    boolean isComplete =
-                            reportLosses(entry, inventory.lossesOf(record))
-                                    && !inventory.isDamaged(record);
-                    isSound &= isComplete;
-                    Moments moments = inventory.momentsOf(record);
-                    if (inventory.isBehind(record)
-                            && (entry.state() != State.LOST || !moments.isEmpty())) {
-                        state = "behind";
-                    } else if (entry.state() == State.LEFT_OUT) {
-                        state = "left out";
-                    } else if (entry.state() == State.READY && !isComplete) {
-                        state = "damaged";
-                    }
-                    what =
-                            "table %s: %s"
-                                    .formatted(
-                                            entry.tableName(),
-                                            entry.state() == State.READY
-                                                    ? moments
-                                                    : entry.detail());
-                }
-            }
-            isSound &= !state.equals("lost") && !state.equals("behind");
-            say(ROW.formatted(state, entry.accountId(), what));
+            Row row =
+                    switch (planned) {
+                        case OldBackup old -> rowOf(old, summary);
+                        case OldTable old
+                                when !inventory.isPromised(old.record())
+                                        && (entry.state() == State.LOST
+                                                || inventory.isBehind(old.record())) ->
+                                new Row(
+                                        "left out",
+                                        "table "
+                                                + entry.tableName()
+                                                + ": it is not being archived");
+                        case OldTable old -> {
+                            boolean isComplete =
+                                    reportLosses(entry, inventory.lossesOf(old.record()))
+                                            && !inventory.isDamaged(old.record());
+                            isSound &= isComplete;
+                            yield rowOf(old, inventory, isComplete);
+                        }
+                    };
+            isSound &= !row.state().equals("lost") && !row.state().equals("behind");
+            hasLost |= entry.state() == State.LOST && !row.state().equals("left out");
+            say(ROW.formatted(row.state(), entry.accountId(), row.what()));
         }
         say("");
         say(
@@ -139,12 +127,48 @@ final class ArchiveVerification {
                         .formatted(
                                 isSound ? "The archive is intact." : "The archive is not intact.",
                                 Instant.ofEpochMilli(summary.atMillis()),
-                                plan.entries().stream()
-                                                .anyMatch(planned ->
-                                                        planned.entry().state() == State.LOST)
-                                        ? ", except for what is lost"
-                                        : ""));
+                                hasLost ? ", except for what is lost or behind" : ""));
         return isSound;
+    }
+
+    private record Row(String state, String what) {}
+
+    private static String stateOf(Entry entry) {
+        return entry.state() == State.LEFT_OUT
+                ? "left out"
+                : entry.state() == State.LOST ? "lost" : "intact";
+    }
+
+    private static Row rowOf(OldBackup old, ClusterRestore.Summary summary) {
+        Entry entry = old.entry();
+        boolean isElsewhere =
+                entry.state() == State.READY
+                        && !old.backup()
+                                .moment()
+                                .flatMap(TableMoment::old)
+                                .equals(Optional.of(summary.old()));
+        return new Row(
+                isElsewhere ? "elsewhere" : stateOf(entry),
+                nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail()));
+    }
+
+    private static Row rowOf(OldTable old, Inventory inventory, boolean isComplete) {
+        Entry entry = old.entry();
+        Moments moments = inventory.momentsOf(old.record());
+        String state = stateOf(entry);
+        // A table that awaits its first full copy has lost nothing.
+        boolean hasNoWindow = entry.state() == State.LOST && moments.isEmpty();
+        if (hasNoWindow ? isComplete : inventory.isBehind(old.record())) {
+            state = "behind";
+        } else if (entry.state() == State.READY && !isComplete) {
+            state = "damaged";
+        }
+        return new Row(
+                state,
+                "table %s: %s"
+                        .formatted(
+                                entry.tableName(),
+                                entry.state() == State.READY ? moments : entry.detail()));
     }
 
     /** Returns whether there is none. */
@@ -186,10 +210,7 @@ final class ArchiveVerification {
         boolean isSound = true;
         for (OldBackup old : chosen) {
             Entry entry = old.entry();
-            String state =
-                    entry.state() == State.LEFT_OUT
-                            ? "left out"
-                            : entry.state() == State.LOST ? "lost" : "intact";
+            String state = stateOf(entry);
             String detail = entry.detail();
             try {
                 detail =

@@ -59,17 +59,17 @@ final class VerifyCommand implements Callable<Integer> {
         spec.usageMessage()
                 .description(
                         "It reads all stored data, checks the checksums, and changes nothing. It does not compare an archive with the replicas; the scrub does that.",
-                        "For an archive, the rights to get and list objects are enough. A folder of the archive that this host cannot read counts as lost.",
+                        "For an archive, the rights to get and list objects are enough. A folder of the archive that this host cannot read counts as lost. A loss no longer counts once its acceptance has reached the archive.",
                         "In a data directory it reads the write-ahead log and the store, but not stream records or pending uploads. With more than three nodes, one directory has only some partitions, and the others are listed as missing.",
-                        "An interrupted run continues where it stopped. It starts over after seven days, or if a node has used the directory meanwhile.")
+                        "An interrupted run continues where it stopped. It starts over after seven days, with other encryption keys, or if a node has used the directory meanwhile.")
                 .footer(
                         "For an archive, each table and backup is listed with a state:",
                         "  intact      it can be restored",
                         "  damaged     a part of its recovery window is lost; the times that are listed can be restored",
-                        "  behind      its recovery window ends more than 5 minutes before the archive's last write",
+                        "  behind      it has no recovery window yet, or one that ends over 5 minutes before the last write",
                         "  lost        it cannot be restored",
                         "  elsewhere   it can be restored, but is stored in an earlier epoch or another cluster's folder",
-                        "  left out    the table was being created, loaded or deleted",
+                        "  left out    it was being created, loaded or deleted, or the default archive does not take it",
                         "Examples:",
                         "  stator verify /var/lib/stator",
                         "  stator verify --archive s3://backups/stator --archive-endpoint https://s3.example:9000")

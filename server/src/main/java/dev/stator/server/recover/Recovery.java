@@ -1,5 +1,6 @@
 package dev.stator.server.recover;
 
+import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.interchange.Shown;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
@@ -95,7 +96,7 @@ public final class Recovery {
         try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
             beginReport.run();
             for (FoundTable table : chosen) {
-                report.add(recover(table, found, folder));
+                report.add(withIgnoredPolicy(recover(table, found, folder)));
                 if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
                     break;
                 }
@@ -116,6 +117,21 @@ public final class Recovery {
         }
         report.finish("recovered");
         return true;
+    }
+
+    private static Report.Section withIgnoredPolicy(Report.Section section) {
+        return section.table()
+                        .record()
+                        .filter(it -> ResourcePolicy.isIgnored(it.policy()))
+                        .isEmpty()
+                ? section
+                : section.with(
+                        new Finding(
+                                Kind.NOTE,
+                                "its resource policy had no effect, and is not put again; with --output, %s has it as %s"
+                                        .formatted(
+                                                TableSchemaFile.NAME,
+                                                TableSchemaFile.IGNORED_POLICY)));
     }
 
     private List<FoundTable> choose(List<FoundTable> all) {

@@ -31,6 +31,9 @@ import tools.jackson.databind.node.ObjectNode;
 final class TableSchemaFile {
     static final String NAME = "schema.json";
 
+    /** Holds a policy that had no effect. An import would put one within the request into force. */
+    static final String IGNORED_POLICY = "IgnoredResourcePolicy";
+
     private TableSchemaFile() {}
 
     static byte[] of(TableRecord record) {
@@ -40,7 +43,11 @@ final class TableSchemaFile {
         addSchema(table, request);
         addSettings(table.settings(), request);
         if (record.policy() != null && record.policy().document() != null) {
-            request.put("ResourcePolicy", record.policy().document());
+            if (record.policy().isEvaluated()) {
+                request.put("ResourcePolicy", record.policy().document());
+            } else {
+                file.put(IGNORED_POLICY, record.policy().document());
+            }
         }
         return (file.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
     }

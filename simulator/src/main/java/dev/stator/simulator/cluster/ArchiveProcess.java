@@ -55,6 +55,11 @@ final class ArchiveProcess implements ArchivePort {
     }
 
     @Override
+    public String keyId() {
+        return "";
+    }
+
+    @Override
     public String location() {
         return archive.keeping().place();
     }

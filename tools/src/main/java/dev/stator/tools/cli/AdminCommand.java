@@ -90,6 +90,7 @@ final class AdminCommand {
                 "Backups and restores",
                 List.of(
                         new ArchiveQuestions.Archive(terminal).commandLine(),
+                        new ArchiveCheckQuestion(terminal).commandLine(),
                         new ArchiveQuestions.Restore(terminal).commandLine(),
                         new RestoreClusterCommand(out, environment).commandLine(),
                         new ArchiveQuestions.Jobs(terminal).commandLine(),

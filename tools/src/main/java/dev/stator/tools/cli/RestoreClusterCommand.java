@@ -89,7 +89,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
                 .description(
                         "Run it against a new cluster. It first prints a plan of what it will restore and what is lost. All tables are restored to the same point in time. After an interruption, run the same command again.",
                         "The nodes read the archive with their own endpoint, credentials and key file, and change nothing in it.",
-                        "A table is 'left out' if it was created after that time, or was being loaded or deleted then. That does not stop the command. A table that has 'failed' is deleted, and the next run tries it again. Nodes, access keys, settings made with 'stator admin', and the lists of jobs, exports and imports are not restored.")
+                        "A table is 'left out' if it was created after that time, or was being loaded or deleted then. That does not stop the command. A table that has 'failed' is deleted, and the next run tries it again. The plan begins with what is never restored, such as triggers and replicas in other regions.")
                 .exitCodeList(
                         ExitCodes.of(
                                 "Everything in the plan is restored. With --dry-run: the plan can be carried out.",
@@ -182,6 +182,10 @@ final class RestoreClusterCommand implements Callable<Integer> {
                         .toList();
         String restored =
                 "Restored %s, as of %s.".formatted(count(done), plan.summary().restoreTime());
+        if (!done.isEmpty()) {
+            say(
+                    "Before you let clients in, create the triggers again, and the rest of what the plan calls lost.");
+        }
         return done.size() == promised.size()
                 ? end(last, restored, ToolsCommand.OK)
                 : end(

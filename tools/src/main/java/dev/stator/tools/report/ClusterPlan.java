@@ -23,6 +23,16 @@ public final class ClusterPlan {
 
     private static final String ROW = "%-9s %-12s  %s";
 
+    /** All state of a cluster that no restore brings back. */
+    private static final List<String> NOT_RESTORED =
+            List.of(
+                    "every change after that time, the recovery windows, and client request tokens",
+                    "all triggers, and the records, tags and policies of streams",
+                    "replicas in other regions, and pauses of their links",
+                    "the settings of throttling, with its quotas",
+                    "the lists of jobs, exports, imports and events, the audit log, and the history of metrics",
+                    "what the nodes' files set: nodes, access keys, roles, functions and peers");
+
     private final PlanSummary summary;
     private final int total;
     private final List<PlanEntry> entries = new ArrayList<>();
@@ -98,8 +108,7 @@ public final class ClusterPlan {
                 "time      "
                         + moment()
                         + (isMomentGiven ? ", as given" : ", the latest that is complete"));
-        lines.add(
-                "lost      every change after that time, the records of streams, and client request tokens");
+        NOT_RESTORED.forEach(what -> lines.add("lost      " + what));
         summary.damage().forEach(damage -> lines.add("damage    " + damage));
         summary.notes().forEach(note -> lines.add("note      " + note));
         if (!isMomentGiven) {

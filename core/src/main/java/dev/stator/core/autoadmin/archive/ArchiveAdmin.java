@@ -14,6 +14,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message.ArchiveSettingsTold;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
@@ -37,13 +38,24 @@ import java.util.stream.Stream;
 public final class ArchiveAdmin {
     private static final long ACCEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+    private static final ControlCall.ArchiveChecked NO_ARCHIVE =
+            ControlCall.ArchiveChecked.failed(
+                    "the node that leads the control plane has no archive");
+
     private final AdminContext context;
     private final Optional<ArchiveControl> control;
+    private final Optional<ArchiveCheck> check;
     private long tickMillis;
 
     public ArchiveAdmin(AdminContext context, long term) {
         this.context = context;
         control = context.host().archive().map(port -> new ArchiveControl(context, port, term));
+        check =
+                context.host()
+                        .archive()
+                        .map(port ->
+                                new ArchiveCheck(
+                                        context, port, control.orElseThrow(), this::verdict));
     }
 
     // ---- For other features
@@ -368,6 +380,22 @@ public final class ArchiveAdmin {
                             new ControlCall.ClockConfirmed(
                                     Instant.ofEpochMilli(context.wallMillis())));
                 },
+                reply);
+    }
+
+    public void told(NodeId node, ArchiveSettingsTold told) {
+        check.ifPresent(present -> present.told(node, told));
+    }
+
+    public void check(ControlCall.CheckArchive call, Consumer<AdminResponse> reply) {
+        context.answerAsLeader(
+                () ->
+                        context.records().level() < FeatureLevel.ARCHIVE_CHECKS
+                                ? FeatureLevel.answerOfOlder(call)
+                                : AdminResponse.Answered.to(
+                                        call,
+                                        check.map(present -> present.answer(call))
+                                                .orElse(NO_ARCHIVE)),
                 reply);
     }
 

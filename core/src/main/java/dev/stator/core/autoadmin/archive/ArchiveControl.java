@@ -336,6 +336,23 @@ final class ArchiveControl {
         checkDemand = context.newCallId();
     }
 
+    /** Returns whether objects remain to be read for the last {@link #check}. */
+    boolean isChecking() {
+        long served = status().map(told -> told.check().demandServed()).orElse(0L);
+        return checkDemand != 0
+                && ((epoch.record().exists() && served != checkDemand)
+                        || others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+    }
+
+    /** Returns whether the records of the epoch and of the backups are read. */
+    boolean isSettled() {
+        return epoch.isSettled();
+    }
+
+    List<ClusterNode> storageNodes() {
+        return poll.storageNodes();
+    }
+
     /** Returns whether a node that is not away has entries that are not folded yet. */
     boolean hasUnfolded(NodeId node) {
         Optional<ArchiveStatus> status = confirmed();
@@ -389,7 +406,6 @@ final class ArchiveControl {
         boolean hasMore =
                 context.records().level() >= FeatureLevel.LARGE_ARCHIVES && rest.size() > tablesMax;
         List<ArchiveAssignment.Table> page = hasMore ? rest.subList(0, tablesMax) : rest;
-        long checkServed = status.map(told -> told.check().demandServed()).orElse(0L);
         return new ArchiveListing(
                 port.location(),
                 context.wallMillis(),
@@ -398,10 +414,7 @@ final class ArchiveControl {
                                         record.epoch(), record.sinceMillis(), record.cause()))
                         .filter(_ -> record.exists()),
                 status.map(this::listed),
-                checkDemand != 0
-                        && ((record.exists() && checkServed != checkDemand)
-                                || others.awaited()
-                                        .anyMatch(check -> check.demandServed() != checkDemand)),
+                isChecking(),
                 page.stream().map(table -> list(table, confirmed)).toList(),
                 poll.storageNodes().stream()
                         .map(node ->

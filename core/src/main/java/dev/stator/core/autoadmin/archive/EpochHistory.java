@@ -107,6 +107,10 @@ public record EpochHistory(
         return checks.getOrDefault(EpochCheck.Id.of(moment), EpochCheck.NONE);
     }
 
+    EpochCheck checkOf(EpochCheck.Id id) {
+        return checks.getOrDefault(id, EpochCheck.NONE);
+    }
+
     EpochCheck checkOf(EarlierEpoch earlier) {
         return checks.getOrDefault(new EpochCheck.Id("", earlier.epoch()), EpochCheck.NONE);
     }

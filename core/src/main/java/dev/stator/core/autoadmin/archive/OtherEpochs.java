@@ -173,6 +173,12 @@ final class OtherEpochs {
                         .toList();
     }
 
+    /** Returns the epochs that backups or windows need. */
+    List<EpochCheck.Order> orders() {
+        order();
+        return orders;
+    }
+
     List<ArchiveAssignment.Need> needs() {
         order();
         return needs;

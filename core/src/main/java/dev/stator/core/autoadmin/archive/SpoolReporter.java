@@ -3,6 +3,8 @@ package dev.stator.core.autoadmin.archive;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.Message.ArchiveSettingsTold;
+import dev.stator.core.wire.Message.AskArchiveSettings;
 import dev.stator.core.wire.Message.OrderSpool;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.replication.NodeId;
@@ -38,6 +40,13 @@ public final class SpoolReporter {
         return Optional.of(
                 new SpoolReported(
                         callId, port.map(ArchivePort::report).orElseGet(() -> without(order))));
+    }
+
+    public ArchiveSettingsTold settings(AskArchiveSettings ask) {
+        return new ArchiveSettingsTold(
+                ask.callId(),
+                host.archive().map(port -> port.places().getFirst()).orElse(""),
+                host.archive().map(ArchivePort::keyId).orElse(""));
     }
 
     /** A node without a spool serves every demand at once, so that nobody waits for it. */

@@ -28,6 +28,9 @@ public interface ArchivePort {
      */
     List<String> places();
 
+    /** Returns the identifier of the key that encrypts new objects; empty without one. */
+    String keyId();
+
     /** Gives the node's spool its orders. */
     void obey(ArchiveOrders orders);
 

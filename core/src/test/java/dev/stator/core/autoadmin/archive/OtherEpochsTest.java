@@ -23,6 +23,8 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.model.admin.ControlCall.ArchiveChecked;
+import dev.stator.model.admin.ControlCall.CheckArchive;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
@@ -49,6 +51,8 @@ class OtherEpochsTest implements OldArchivePort {
     private List<EpochCheck.Order> ordered = List.of();
     private TableId table = TableId.NONE;
     private NodeId leader = NODE_A;
+    private boolean servesChecks = true;
+    private int run;
     private long recordedMillis;
     private long endMillis;
 
@@ -60,6 +64,11 @@ class OtherEpochsTest implements OldArchivePort {
     @Override
     public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
         ordered = orders;
+        if (servesChecks) {
+            store.checkServed = demand;
+            checks.replaceAll(
+                    (_, check) -> new EpochCheck(check.contents(), check.error(), demand));
+        }
         return orders.stream()
                 .map(EpochCheck.Order::id)
                 .collect(
@@ -153,6 +162,102 @@ class OtherEpochsTest implements OldArchivePort {
 
     private static AdminRequest accepting(String id) {
         return new AdminRequest.ForwardedWrite(new AcceptLoss(id));
+    }
+
+    private AdminResponse askForCheck() {
+        return world.ask(new ForwardedRead(new CheckArchive(store.place, run)));
+    }
+
+    private ArchiveChecked checked() {
+        return (ArchiveChecked) ((AdminResponse.Answered) askForCheck()).answer();
+    }
+
+    /** Begins a check, and returns its result once all windows have grown. */
+    private ArchiveChecked checkArchive() {
+        run++;
+        assertThat(checked().hasPassed()).as("without new evidence").isFalse();
+        long micros = listing().nowMillis() * 1000;
+        store.windows =
+                List.of(
+                        new Window(TableId.NONE, 0, micros, List.of()),
+                        new Window(table, 0, micros, List.of()));
+        world.run(2_000);
+        return checked();
+    }
+
+    private ScriptedArchive portOf(NodeId node) {
+        return (ScriptedArchive) world.host(node).archive.orElseThrow();
+    }
+
+    @Test
+    void aCheckPassesOnlyOnEvidenceFromAfterItsStart() {
+        begin();
+        assertThat(checkArchive().hasPassed()).isTrue();
+
+        succeed();
+        assertThat(checked().hasPassed()).as("in the next tenure").isFalse();
+        world.run(2_000);
+        assertThat(checked().unknown())
+                .contains("table 'music' has no restore point since the check began");
+
+        servesChecks = false;
+        assertThat(checkArchive().unknown()).containsExactly("not all objects are read yet");
+
+        servesChecks = true;
+        store.state = ArchiveStatus.State.OPENING;
+        assertThat(checkArchive().unknown()).containsExactly("the archive is not read yet");
+    }
+
+    @Test
+    void aCheckFailsWhileANodeHasAnotherPlaceOrKey() {
+        begin();
+        portOf(NODE_B).ownPlace = "former";
+        assertThat(checkArchive().problems())
+                .singleElement()
+                .asString()
+                .endsWith("archives in former");
+
+        portOf(NODE_B).ownPlace = null;
+        portOf(NODE_B).keyId = "old";
+        assertThat(checkArchive().problems()).singleElement().asString().contains("archiveKeyFile");
+
+        portOf(NODE_B).keyId = "";
+        world.crash(NODE_B);
+        assertThat(checkArchive().unknown())
+                .singleElement()
+                .asString()
+                .endsWith("has not answered");
+    }
+
+    @Test
+    void aCheckFailsWhileAnEarlierEpochIsElsewhereOrUnreadOrMissing() {
+        long first = begin();
+        moveTo("other", 0);
+        assertThat(checkArchive().hasPassed()).isFalse();
+
+        checks.put(new EpochCheck.Id("", first), new EpochCheck(Optional.empty(), "no answer", 0));
+        assertThat(checkArchive().unknown()).contains("no answer");
+
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(checkArchive().problems())
+                .singleElement()
+                .asString()
+                .startsWith("scripted is still needed");
+
+        tell(first, new EpochCheck.Missing("the folder is gone"));
+        assertThat(checkArchive().problems())
+                .anyMatch(text -> text.endsWith("24 hours: the folder is gone"));
+
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(1);
+        assertThat(checkArchive().hasPassed()).isTrue();
+    }
+
+    @Test
+    void aCheckIsRefusedBelowItsFeatureLevel() {
+        world.offeredLevel = FeatureLevel.ARCHIVE_CHECKS - 1;
+        begin();
+
+        assertThat(askForCheck().toString()).contains("needs feature level 11");
     }
 
     @Test

@@ -44,6 +44,8 @@ final class ScriptedArchive implements ArchivePort {
     private final Store store;
     final List<ArchiveAssignment> assignments = new ArrayList<>();
     @Nullable ArchiveAssignment assignment;
+    String keyId = "";
+    @Nullable String ownPlace;
     ArchiveOrders orders = ArchiveOrders.NONE;
     List<Uploaded> uploads = List.of();
     List<GroupId> basesUnderWay = List.of();
@@ -66,8 +68,13 @@ final class ScriptedArchive implements ArchivePort {
     }
 
     @Override
+    public String keyId() {
+        return keyId;
+    }
+
+    @Override
     public String location() {
-        return store.place;
+        return ownPlace == null ? store.place : ownPlace;
     }
 
     @Override

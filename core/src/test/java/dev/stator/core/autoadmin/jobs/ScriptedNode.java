@@ -67,6 +67,11 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
+    public String keyId() {
+        return "";
+    }
+
+    @Override
     public String location() {
         return "scripted";
     }

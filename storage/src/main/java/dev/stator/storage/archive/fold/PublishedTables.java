@@ -71,7 +71,7 @@ final class PublishedTables {
             clockGaps.put(table.id(), gaps);
         }
         Losses lost = new Losses(manifest, table);
-        losses.addAll(lost.ofWindow(earliestMicros));
+        losses.addAll(lost.ofPeriod(head));
         lost.ofPins().forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
         long unreadMicros = table.pins().isEmpty() ? 0 : unreadFrom(manifest, table.id());
         for (long micros : table.wholePins()) {

@@ -9,6 +9,7 @@ import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,20 @@ public final class PartCheck {
         part = layer.parts().get(index);
         name = epoch.nameOf(layer.id(), part.number());
         keys = layer.keysOf(index);
+    }
+
+    /**
+     * Fails if a key is missing for what is left of a damaged part, which {@link #damageOf} passes
+     * over. No merge encrypts such a part again while a backup needs its sound blocks.
+     */
+    public static void checkKey(Epoch epoch, Layer layer, int index) throws WrongKeyException {
+        try {
+            var _ = check(epoch, layer, index);
+        } catch (WrongKeyException e) {
+            throw e;
+        } catch (IOException _) {
+            // The damage is known.
+        }
     }
 
     /**

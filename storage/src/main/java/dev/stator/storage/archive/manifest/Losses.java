@@ -44,6 +44,13 @@ public record Losses(Manifest manifest, TableHistory table) {
         return losses;
     }
 
+    /** Returns those of {@link #ofWindow} that the table's period had at a publication. */
+    public List<ArchivedMoments.Loss> ofPeriod(Manifest.Head head) {
+        return ofWindow(
+                Math.min(head.publishedMicros(), head.retentionMicros())
+                        - table.retention().periodMicros());
+    }
+
     /** Returns the cause for each pin that would be whole without the damage, and is not. */
     public SortedMap<Long, String> ofPins() {
         SortedMap<Long, String> causes = new TreeMap<>();

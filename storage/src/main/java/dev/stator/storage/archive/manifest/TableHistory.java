@@ -180,11 +180,6 @@ public record TableHistory(
                 Math.max(notBeforeMicros, retention.horizonMicros()));
     }
 
-    /** Returns whether damage has taken moments from the window. */
-    public boolean isWindowDamaged() {
-        return !window(0).equals(without(List.of()).window(0));
-    }
-
     /** Returns the pins at which spans cover all keys. */
     public List<Long> wholePins() {
         if (pins.isEmpty()) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.github.luben.zstd.ZstdException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -68,6 +69,16 @@ public final class BlockSeal {
     /** Returns a seal that refuses blocks without encryption, which need no key to be forged. */
     public BlockSeal encryptedOnly() {
         return new BlockSeal(keys, zstdLevel, false);
+    }
+
+    /** Returns the identifier of the key that seals; empty without one. */
+    public String keyId() {
+        return encrypts() ? HexFormat.of().toHexDigits(keys.getFirst().id()) : "";
+    }
+
+    /** Returns a text that is the same only for seals that open the same blocks. */
+    public String fingerprint() {
+        return keys.stream().map(ArchiveKey::id).sorted().toList() + " " + opensPlain;
     }
 
     private boolean encrypts() {

@@ -10,6 +10,8 @@ import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
 import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.autoadmin.records.StreamRecord;
+import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.Dating;
@@ -28,9 +30,11 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.CanaryAccount;
+import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
@@ -53,6 +57,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,10 +115,27 @@ public final class Inventory {
         return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
     }
 
-    /** Returns whether damage has taken moments from a table's window in this epoch. */
+    /**
+     * Returns whether damage has taken moments from a table's window in this epoch, and no operator
+     * has accepted that.
+     */
     public boolean isDamaged(TableRecord record) {
-        TableHistory history = histories.get(record.id());
-        return history != null && history.isWindowDamaged();
+        long fromMicros = EpochHistory.promisedMicros(record.table(), view.writtenMillis());
+        return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= fromMicros);
+    }
+
+    /**
+     * Returns whether the cluster has promised a window of the table. The default archive takes a
+     * table only while it has point-in-time recovery or a backup, and ends when no table has.
+     */
+    public boolean isPromised(TableRecord record) {
+        return isArchived(record.id())
+                || (record.table().settings().recovery() != null && isArchived(TableId.NONE));
+    }
+
+    private boolean isArchived(TableId table) {
+        TableHistory kept = histories.get(table);
+        return kept != null && kept.retention().endedMicros() == 0;
     }
 
     /**
@@ -141,19 +163,59 @@ public final class Inventory {
     }
 
     /**
-     * Makes the plan for one moment.
+     * Makes the plan of a restore. What it cannot bring back is lost, promised or not.
      *
      * @param atMillis empty for the latest moment that is whole
      * @param names each a table's name or ACCOUNT/NAME; none for all
      */
     public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
+        Plan plan = plan(atMillis, names, _ -> true);
+        Set<TableIdentity> restored = new HashSet<>();
+        for (Planned planned : plan.entries()) {
+            if (planned instanceof OldTable(Entry entry, TableRecord record)
+                    && entry.state() == State.READY) {
+                restored.add(record.table().identity());
+            }
+        }
+        return new Plan(
+                plan.summary(),
+                plan.entries().stream().map(each -> forRestore(each, restored)).toList());
+    }
+
+    /** A system backup that was being created stands for a table that no other entry has. */
+    private static Planned forRestore(Planned planned, Set<TableIdentity> restored) {
+        return planned instanceof OldBackup(Entry entry, Backup backup)
+                        && entry.state() == State.LEFT_OUT
+                        && backup.type() == Backup.Type.SYSTEM
+                        && backup.isCreating()
+                        && !restored.contains(backup.table().identity())
+                ? planned(
+                        backup,
+                        State.LOST,
+                        "%s; try --table %s with a --to before its deletion at about %s"
+                                .formatted(
+                                        BEING_CREATED,
+                                        entry.tableName(),
+                                        Instant.ofEpochMilli(backup.createdMillis())))
+                : planned;
+    }
+
+    /**
+     * Lists everything, as of the latest moment at which the {@link #isPromised} tables are whole.
+     */
+    public Plan promised() throws IOException {
+        return plan(Optional.empty(), List.of(), this::isPromised);
+    }
+
+    private Plan plan(Optional<Long> atMillis, List<String> names, Predicate<TableRecord> decides)
+            throws IOException {
         if (system.isEmpty()) {
             throw new NotInArchiveException(
                     "the archive has no restore point of the list of tables" + causes());
         }
         List<TableRecord> newest = tablesAt(system.latestMillis());
         List<TableRecord> chosen = chosen(newest, names);
-        long at = atMillis.orElseGet(() -> latestWhole(chosen));
+        long at = atMillis.orElseGet(() -> latestWhole(chosen.stream().filter(decides).toList()));
         if (!system.contains(at)) {
             throw new NotInArchiveException(
                     "the archive does not have the point in time %s; its latest is %s%s"
@@ -343,6 +405,19 @@ public final class Inventory {
     }
 
     /**
+     * Returns why earlier epochs could not be read, unless an operator has accepted a loss there.
+     */
+    public List<String> unreadEpochs() throws IOException {
+        return history().record().earlier().stream()
+                .filter(earlier -> earlier.damage().accepted().isEmpty())
+                .flatMap(earlier ->
+                        Stream.ofNullable(checks.get(new EpochCheck.Id("", earlier.epoch()))))
+                .map(EpochCheck::error)
+                .filter(error -> !error.isEmpty())
+                .toList();
+    }
+
+    /**
      * Returns the backups by their newest records. The archive has the record with its moment
      * before a backup is called available.
      */
@@ -518,7 +593,7 @@ public final class Inventory {
             return planned(record, State.LEFT_OUT, closed.get());
         }
         if (momentsOf(record.id()).contains(atMillis)) {
-            return planned(record, State.READY, "");
+            return planned(record, State.READY, leftBehind(record));
         }
         if (record.status() == TableStatus.CREATING) {
             return planned(record, State.LEFT_OUT, BEING_CREATED);
@@ -534,6 +609,25 @@ public final class Inventory {
                                         .orElse("")
                                 + wrongClock(record.id(), atMillis)
                         : "it was not archived");
+    }
+
+    /** Names what an operator must set up again for a table. No archive has the triggers. */
+    private static String leftBehind(TableRecord record) {
+        List<String> parts = new ArrayList<>();
+        StreamRecord stream = record.latestStream();
+        if (stream != null && stream.settings().enabled()) {
+            parts.add("any triggers");
+            if (!stream.resource().equals(StreamResource.NONE)) {
+                parts.add("the tags and the policy of its stream");
+            }
+        }
+        GlobalTable global = record.table().settings().global();
+        if (global != null) {
+            global.replicas().stream()
+                    .filter(replica -> !replica.region().equals(global.region()))
+                    .forEach(replica -> parts.add("its replica in " + replica.region()));
+        }
+        return parts.isEmpty() ? "" : "without " + String.join(", ", parts);
     }
 
     private OldTable planned(TableRecord record, State state, String detail) {

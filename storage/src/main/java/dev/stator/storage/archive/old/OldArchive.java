@@ -13,6 +13,7 @@ import dev.stator.storage.archive.manifest.Finding;
 import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.Sharing;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
@@ -252,6 +253,9 @@ public final class OldArchive implements AutoCloseable {
         Layer.Part part = next.layer().parts().get(next.index());
         String name = stored.nameOf(next.layer().id(), part.number());
         Optional<Damage> damage = Optional.empty();
+        if (checks && part.damage().isPresent()) {
+            PartCheck.checkKey(stored, next.layer(), next.index());
+        }
         if (suspects.contains(name) || part.damage().isPresent() || !wasSound.test(name)) {
             damage = PartCheck.damageOf(stored, next.layer(), next.index());
             if (damage.isEmpty()) {
@@ -336,18 +340,17 @@ public final class OldArchive implements AutoCloseable {
         findings.forEach(finding -> damage.add(finding.detail()));
         for (TableHistory table : manifest.tables()) {
             new Losses(manifest, table)
-                            .ofWindow(
-                                    published.head().publishedMicros()
-                                            - table.retention().periodMicros())
-                            .stream()
+                    .ofPeriod(published.head()).stream()
                             .map(ArchivedMoments.Loss::cause)
                             .filter(cause -> damage.stream().noneMatch(cause::startsWith))
                             .forEach(damage::add);
         }
-        others.stream()
-                .filter(other -> other.manifest().isEmpty())
-                .forEach(other ->
-                        damage.add(String.valueOf(Place.withoutManifest(other).getMessage())));
+        for (Place.Latest other : others) {
+            if (other.manifest().isEmpty()) {
+                (hasEndedBefore(other.epoch()) ? notes : damage)
+                        .add(String.valueOf(Place.withoutManifest(other).getMessage()));
+            }
+        }
         if (done.isCutShort()) {
             damage.add(
                     "the log objects that were never compacted are too many, and the last are left out");
@@ -357,6 +360,17 @@ public final class OldArchive implements AutoCloseable {
         deleteAllBut(manifest);
         folds = 0;
         isCurrent = true;
+    }
+
+    /**
+     * Returns whether another epoch is known not to be the cluster's latest. What the cluster still
+     * needs of such a one is judged backup by backup and table by table, as losses can be accepted.
+     */
+    private boolean hasEndedBefore(Epoch other) throws IOException {
+        Sharing.Seen seen = published.sharing().seen(other.number()).orElse(null);
+        return seen != null
+                && seen.order() == Sharing.Order.EARLIER
+                && new Manifests(other).numbersAbove(seen.number()).isEmpty();
     }
 
     private static Optional<String> clockGaps(Manifest manifest) {

@@ -40,8 +40,11 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.ResumingCursor;
+import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectWriter;
+import dev.stator.storage.archive.manifest.Losses;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ArchiveKey;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
@@ -119,7 +122,9 @@ class OldArchiveTest {
     }
 
     private boolean isWindowDamaged(OldArchive.View view) {
-        return view.manifest().table(songs.table).orElseThrow().isWindowDamaged();
+        return !new Losses(view.manifest(), view.manifest().table(songs.table).orElseThrow())
+                .ofWindow(0)
+                .isEmpty();
     }
 
     private static List<String> latestTexts(OldArchive.View view, OneGroup table)
@@ -461,6 +466,10 @@ class OldArchiveTest {
 
     /** Archives the record of a backup that is being created. */
     private void recordCreating(long epoch, long micros) {
+        recordCreating(Backup.Type.USER, Optional.of(new TableMoment(epoch, songs.table, micros)));
+    }
+
+    private void recordCreating(Backup.Type type, Optional<TableMoment> moment) {
         TableDescriptor table = descriptorOfSongs(0);
         BinaryWriter out = new BinaryWriter();
         DerivedCodec.writeBackup(
@@ -468,18 +477,97 @@ class OldArchiveTest {
                 new Backup(
                         Backup.idOf(1, 1),
                         "nightly",
-                        Backup.Type.USER,
+                        type,
                         table,
                         Contents.NONE,
                         1,
-                        new Backup.Creating(
-                                Optional.of(new TableMoment(epoch, songs.table, micros)))));
+                        new Backup.Creating(moment)));
         Item item =
                 new Item(
                         new LinkedHashMap<>(Map.of("Backup", new AttributeValue.B(out.toBytes()))));
         archiveRecord(
                 PlacementKey.of(new AttributeValue.S("backup"), new AttributeValue.S("nightly")),
                 item);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"USER, LEFT_OUT", "SYSTEM, LOST"})
+    void aRestoreLosesTheDeletedTableWhoseBackupWasBeingCreated(
+            Backup.Type type, ClusterRestore.State expected) throws IOException {
+        fold(1, "one");
+        recordCreating(type, Optional.empty());
+
+        try (OldArchive old = open()) {
+            Inventory inventory = new Inventory(read(old), MEMORY_BYTES, Map.of());
+
+            assertThat(inventory.plan(Optional.empty(), List.of()).entries())
+                    .extracting(planned -> planned.entry().state())
+                    .containsExactly(expected);
+            assertThat(inventory.promised().entries())
+                    .extracting(planned -> planned.entry().state())
+                    .containsExactly(ClusterRestore.State.LEFT_OUT);
+        }
+    }
+
+    @Test
+    void aPlanNamesTheReplicasThatATableComesBackWithout() throws IOException {
+        fold(1, "one");
+        TableDescriptor table = descriptorOfSongs(0);
+        var replicas =
+                List.of(
+                        new GlobalTable.Replica("a", "one", GlobalTable.Status.ACTIVE),
+                        new GlobalTable.Replica("b", "two", GlobalTable.Status.ACTIVE));
+        recordTable(
+                table.withSettings(
+                        table.settings().withGlobal(new GlobalTable("a", 1, 0, replicas))));
+        fold(2, "two");
+
+        try (OldArchive old = open()) {
+            var plan =
+                    new Inventory(read(old), MEMORY_BYTES, Map.of())
+                            .plan(Optional.empty(), List.of());
+
+            assertThat(plan.entries().getFirst().entry().detail())
+                    .isEqualTo("without its replica in b");
+        }
+    }
+
+    @Test
+    void whatIsLeftOfADamagedPartStillNeedsItsKey() throws IOException {
+        fold(1, "one");
+        String part = names("/layers/").getLast();
+        alter(part);
+        archive.checkDemand++;
+        archive.drain();
+        byte[] secret = new byte[ArchiveKey.BYTES];
+        secret[0] = 1;
+        BlockSeal next = new BlockSeal(List.of(new ArchiveKey(secret)));
+        var manifest = new Manifests(archive.epoch()).latestAbove(0).orElseThrow();
+        for (String name : names("/manifests/")) {
+            objects.delete(name);
+        }
+        assertThat(
+                        new Manifests(
+                                        new Epoch(
+                                                objects,
+                                                next,
+                                                TestArchive.CLUSTER,
+                                                archive.epochNumber))
+                                .publish(manifest))
+                .isTrue();
+
+        Place rekeyed = new Place("place", objects, next);
+        try (OldArchive old =
+                new OldArchive(
+                        rekeyed,
+                        rekeyed.find(Optional.empty(), Optional.empty(), ""),
+                        MEMORY_BYTES)) {
+            old.readAgain(true);
+
+            assertThatThrownBy(() -> read(old))
+                    .isInstanceOf(WrongKeyException.class)
+                    .hasMessageContaining(part);
+        }
     }
 
     private void archiveRecord(PlacementKey key, Item item) {
