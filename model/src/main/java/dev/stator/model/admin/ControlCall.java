@@ -49,7 +49,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
     /**
      * @param time the cluster's
      */
-    @Tag(190)
+    @Tag(value = 190, since = 11)
     record ClockConfirmed(Instant time) implements Answer {}
 
     /**
@@ -66,7 +66,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
      * @param unknown the first reasons why that is not known yet
      * @param reading whether objects are being read without errors, which may take hours
      */
-    @Tag(84)
+    @Tag(value = 84, since = 11)
     record ArchiveChecked(List<String> problems, List<String> unknown, boolean reading)
             implements Answer {
         public ArchiveChecked {

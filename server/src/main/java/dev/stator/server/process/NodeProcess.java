@@ -257,8 +257,7 @@ final class NodeProcess implements RunningServer {
         Routers own = newRouters(self, nodes, levels, transport, throttling);
         routers = Optional.of(own);
         connectRegions(own, levels);
-        NodeNews news =
-                new NodeNews(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
+        var news = new NodeNews(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
