@@ -50,7 +50,7 @@ public enum JavaProperty {
             FileDisk.DIRECT_PROPERTY,
             Form.ANY,
             true,
-            "With false, the write-ahead log is written through the page cache."),
+            "With false, the write-ahead log is written through the page cache, and the scrub reads through it."),
     NO_NATIVE_TRANSPORT(
             "io.netty.transport.noNative",
             Form.ANY,

@@ -5,6 +5,7 @@ import dev.stator.core.wire.FileReport;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
@@ -155,7 +156,7 @@ public final class FileScrub implements AutoCloseable {
     }
 
     private void checkIdentityFile(String file) throws IOException {
-        if (new DurableFile(subject.directory(), file).read().isPresent()) {
+        if (new DurableFile(subject.directory(), file).readUncached().isPresent()) {
             seen.add(file);
         } else if (seen.contains(file)) {
             throw new DamagedFileException(file, "it is missing");
@@ -168,7 +169,8 @@ public final class FileScrub implements AutoCloseable {
                 hurries
                         ? limits.bytesPerSecond()
                         : Math.ceilDiv(limits.bytesPerSecond(), GENTLE_PART);
-        paidNanos += TimeUnit.SECONDS.toNanos(bytes) / rate;
+        // The disk reads whole pages.
+        paidNanos += TimeUnit.SECONDS.toNanos(Math.max(bytes, DiskFile.PAGE_BYTES)) / rate;
         LockSupport.parkNanos(paidNanos - System.nanoTime());
         return !isClosed;
     }

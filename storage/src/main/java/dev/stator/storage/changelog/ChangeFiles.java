@@ -55,14 +55,24 @@ final class ChangeFiles {
     }
 
     /** Opens a file for a reader, or returns null if it was sealed or deleted meanwhile. */
-    synchronized @Nullable DiskFile open(ChangeFile.Name name) throws IOException {
-        return files.stream().anyMatch(file -> file.name().equals(name)) ? openKnown(name) : null;
+    synchronized @Nullable DiskFile open(ChangeFile.Name name, boolean isUncached)
+            throws IOException {
+        return files.stream().anyMatch(file -> file.name().equals(name))
+                ? openKnown(name, isUncached)
+                : null;
     }
 
     /** Opens a file that the caller keeps from being deleted meanwhile. */
-    synchronized DiskFile openKnown(ChangeFile.Name name) throws IOException {
+    DiskFile openKnown(ChangeFile.Name name) throws IOException {
+        return openKnown(name, false);
+    }
+
+    /**
+     * @param isUncached see {@link Disk#openUncached}
+     */
+    synchronized DiskFile openKnown(ChangeFile.Name name, boolean isUncached) throws IOException {
         try {
-            return disk.open(name.toString());
+            return isUncached ? disk.openUncached(name.toString()) : disk.open(name.toString());
         } catch (NoSuchFileException | FileNotFoundException _) {
             return new MissingFile(name.toString());
         }

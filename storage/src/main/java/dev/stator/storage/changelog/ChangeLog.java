@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -207,7 +206,7 @@ public final class ChangeLog implements AutoCloseable {
             files.put(found.file());
             if (grows) {
                 newest = found.file();
-                damage.checkBlocks(found.file(), _ -> true, new TreeSet<>());
+                damage.checkBlocks(found.file());
                 writing = disk.open(name.toString());
             }
         } else if (found.file().index().size() == 0) {
@@ -306,8 +305,8 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Reads every block for its checksum, and returns the names of the damaged files. Any thread
-     * may call it.
+     * Reads every block from the device for its checksum, and returns the names of the damaged
+     * files. Any thread may call it.
      *
      * @param goesOn is told the size of each block that was read; false ends the check
      */

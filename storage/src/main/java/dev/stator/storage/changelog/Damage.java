@@ -62,17 +62,23 @@ final class Damage {
     SortedSet<String> checkBlocks(IntPredicate goesOn) throws IOException {
         SortedSet<String> damaged = new TreeSet<>();
         for (ChangeFile file : all()) {
-            if (!checkBlocks(file, goesOn, damaged)) {
+            if (!checkBlocks(file, true, goesOn, damaged)) {
                 break;
             }
         }
         return damaged;
     }
 
+    /** Checks one file through the page cache, since a start waits for that. */
+    void checkBlocks(ChangeFile file) throws IOException {
+        checkBlocks(file, false, _ -> true, new TreeSet<>());
+    }
+
     /** Returns whether the check goes on. */
-    boolean checkBlocks(ChangeFile file, IntPredicate goesOn, Set<String> damaged)
+    private boolean checkBlocks(
+            ChangeFile file, boolean isUncached, IntPredicate goesOn, Set<String> damaged)
             throws IOException {
-        try (DiskFile opened = open(file)) {
+        try (DiskFile opened = open(file, isUncached)) {
             for (int i = 0; opened != null && i < file.index().size(); i++) {
                 Block block = file.index().block(i);
                 if (BlockReader.read(opened, file.name().format(node), block) == null) {
@@ -101,7 +107,7 @@ final class Damage {
      */
     boolean isShortened(ChangeFile file) {
         long size;
-        try (DiskFile opened = open(file)) {
+        try (DiskFile opened = open(file, false)) {
             size = opened == null ? file.sizeBytes() : opened.size();
         } catch (IOException _) {
             // Such as the lack of a file descriptor, which is no evidence of a loss.
@@ -124,7 +130,9 @@ final class Damage {
         return Stream.concat(files.all().stream(), healed.all().stream()).toList();
     }
 
-    private @Nullable DiskFile open(ChangeFile file) throws IOException {
-        return file.name().healed() ? healed.open(file) : files.open(file.name());
+    private @Nullable DiskFile open(ChangeFile file, boolean isUncached) throws IOException {
+        return file.name().healed()
+                ? healed.open(file, isUncached)
+                : files.open(file.name(), isUncached);
     }
 }

@@ -130,9 +130,9 @@ final class HealedFiles {
     }
 
     /** Opens a file, or returns null if readers do not use it any more. */
-    synchronized @Nullable DiskFile open(ChangeFile file) throws IOException {
+    synchronized @Nullable DiskFile open(ChangeFile file, boolean isUncached) throws IOException {
         return file.equals(of(group(file)).get(lastLsn(file)))
-                ? directory.openKnown(file.name())
+                ? directory.openKnown(file.name(), isUncached)
                 : null;
     }
 

@@ -32,6 +32,14 @@ public interface Disk extends AutoCloseable {
      */
     DiskFile openForPages(String name) throws IOException;
 
+    /**
+     * Opens a file for reading only. Where the system can, each read goes to the device, and leaves
+     * the page cache as it is. Positions and lengths are free.
+     */
+    default DiskFile openUncached(String name) throws IOException {
+        return open(name);
+    }
+
     /** Removes a file; fails where there is none. */
     void delete(String name) throws IOException;
 

@@ -43,11 +43,20 @@ public final class DurableFile {
      * @throws OtherFormatException where another version wrote it
      */
     public Optional<byte[]> read() throws IOException {
+        return read(false);
+    }
+
+    /** Reads as {@link #read} does, but from the device; see {@link Disk#openUncached}. */
+    public Optional<byte[]> readUncached() throws IOException {
+        return read(true);
+    }
+
+    private Optional<byte[]> read(boolean isUncached) throws IOException {
         if (!disk.list().contains(name)) {
             return Optional.empty();
         }
         ByteBuffer bytes;
-        try (DiskFile file = disk.open(name)) {
+        try (DiskFile file = isUncached ? disk.openUncached(name) : disk.open(name)) {
             long size = file.size();
             if (size < HEADER_BYTES || size > HEADER_BYTES + CONTENT_BYTES_MAX) {
                 throw new DamagedFileException(name, "its size is " + size + " bytes");

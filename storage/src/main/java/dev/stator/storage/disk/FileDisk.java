@@ -110,23 +110,44 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile openForPages(String name) throws IOException {
-        Path path = directory.resolve(name);
+        FileChannel channel =
+                openDirect(
+                        directory.resolve(name),
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DSYNC);
+        return channel == null ? open(name) : new ChannelFile(name, channel, true);
+    }
+
+    @Override
+    public DiskFile openUncached(String name) throws IOException {
+        FileChannel channel = openDirect(directory.resolve(name), StandardOpenOption.READ);
+        return channel == null ? open(name) : new UncachedFile(name, channel);
+    }
+
+    /** Returns whether a file can be read past the page cache. */
+    public static boolean readsUncached(Path file) {
+        try (FileChannel channel = openDirect(file, StandardOpenOption.READ)) {
+            return channel != null;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Returns null if the file must be opened through the page cache. */
+    private static @Nullable FileChannel openDirect(Path path, OpenOption... how) {
         try {
             if (DIRECT.isPresent()
                     && Files.getFileStore(path).getBlockSize() <= DiskFile.PAGE_BYTES) {
-                FileChannel channel =
-                        FileChannel.open(
-                                path,
-                                StandardOpenOption.WRITE,
-                                StandardOpenOption.DSYNC,
-                                DIRECT.get());
-                return new ChannelFile(name, channel, true);
+                return FileChannel.open(
+                        path,
+                        Stream.concat(Stream.of(how), DIRECT.stream()).toArray(OpenOption[]::new));
             }
         } catch (IOException | UnsupportedOperationException notEverywhere) {
-            // Some file systems refuse it. What is really wrong shows again below.
-            LOG.debug("{} is written through the page cache: {}", path, notEverywhere.toString());
+            // Some file systems refuse it. What is really wrong shows when the caller opens the
+            // file.
+            LOG.debug("{} is used through the page cache: {}", path, notEverywhere.toString());
         }
-        return open(name);
+        return null;
     }
 
     private DiskFile openFile(String name, StandardOpenOption how) throws IOException {

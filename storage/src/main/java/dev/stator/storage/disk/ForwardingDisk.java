@@ -38,6 +38,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public DiskFile openUncached(String name) throws IOException {
+        return opened(disk.openUncached(name));
+    }
+
+    @Override
     public void delete(String name) throws IOException {
         disk.delete(name);
     }

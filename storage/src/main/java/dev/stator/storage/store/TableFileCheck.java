@@ -1,6 +1,8 @@
 package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreRange;
+import dev.stator.storage.disk.FileDisk;
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
@@ -14,7 +16,8 @@ import org.rocksdb.SstFileReaderIterator;
 
 /**
  * Reads the table files of a RocksDB for their checksums. A scan takes a block from the cache
- * without a look at its file, so each file is opened apart from the database, with no cache.
+ * without a look at its file, so each file is opened apart from the database, with no cache. Where
+ * the file system allows it, the reads also go past the page cache.
  */
 final class TableFileCheck {
     private static final StoreRange ALL = new StoreRange(new byte[0], DamageSearch.END);
@@ -54,6 +57,7 @@ final class TableFileCheck {
     private static void read(String path, StoreRange range) throws RocksDBException {
         try (Options options =
                         new Options()
+                                .setUseDirectReads(FileDisk.readsUncached(Path.of(path)))
                                 .setTableFormatConfig(
                                         new BlockBasedTableConfig().setNoBlockCache(true));
                 SstFileReader reader = new SstFileReader(options);

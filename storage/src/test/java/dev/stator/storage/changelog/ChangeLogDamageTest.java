@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.replication.GroupId;
+import dev.stator.storage.disk.DeviceReads;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
+import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.disk.ForwardingDisk;
 import dev.stator.storage.disk.ForwardingFile;
 import dev.stator.storage.disk.OtherFormatException;
@@ -13,9 +15,12 @@ import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.disk.SimulatedDisk.Fault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -136,6 +141,24 @@ class ChangeLogDamageTest {
             return true;
         } catch (IOException injected) {
             return false;
+        }
+    }
+
+    @Test
+    void theCheckReadsCachedFilesFromTheDevice(@TempDir Path directory) throws IOException {
+        DeviceReads.assumeCountedIn(directory);
+        try (FileDisk files = FileDisk.open(directory);
+                ChangeLog log =
+                        ChangeLog.open(
+                                files.subdirectory("changes"),
+                                new UUID(1, 1),
+                                NEVER_SEALED,
+                                _ -> {})) {
+            log.give(new GroupId(1), history.next(1, 1), GivenHistory.MILLIS);
+            log.flush();
+            assertThat(log.check(_ -> true)).isEmpty();
+
+            assertThat(DeviceReads.of(() -> log.check(_ -> true))).isPositive();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.storage.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,11 +8,13 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.storage.disk.DeviceReads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +52,28 @@ class TableFileCheckTest {
                     .isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(store::checkFilesOfPositions)
                     .isInstanceOf(CorruptStoreException.class);
+        }
+    }
+
+    @Test
+    void cachedFilesAreReadFromTheDevice(@TempDir Path directory) throws IOException {
+        DeviceReads.assumeCountedIn(directory);
+        byte[] value = new byte[2 << 20];
+        new Random(1).nextBytes(value);
+        try (RocksPartitionStore store =
+                RocksPartitionStore.create(
+                        directory.resolve("store"), new RocksStoreOptions(8L << 20, 8L << 20))) {
+            store.write(
+                    List.of(
+                            new StoreBatch(
+                                    1,
+                                    1,
+                                    List.of(new StoreWrite.Put(new byte[] {2}, value)),
+                                    List.of())));
+            store.flush();
+            store.checkFiles(ALL);
+
+            assertThat(DeviceReads.of(() -> store.checkFiles(ALL))).isGreaterThan(value.length);
         }
     }
 }
