@@ -41,7 +41,13 @@ const STATES = { UNUSED: 'Not used yet', OPENING: 'Starting', OPEN: 'Active' };
 
 /** @type {Column<Loss>[]} */
 const LOSS_COLUMNS = [
-  { title: 'Type', cell: ({ Kind }) => badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad') },
+  {
+    title: 'Type',
+    cell: ({ Kind, Id }) =>
+      Id.startsWith('deletion-')
+        ? badge('Deletion waits', 'warn')
+        : badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad'),
+  },
   { title: 'Account', cell: (each) => each.Account },
   { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
 ];

@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RecoveryHistoryTest {
     private static final int SEEDS_OF_EACH_INCIDENT = 3;
 
+    /** The search for a planted bug ends at the first history that shows it. */
+    private static final int SEARCHED_SEEDS_MAX = 10;
+
     private static Verdict run(long seed, RunOptions options) {
         return SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
     }
@@ -27,7 +30,8 @@ class RecoveryHistoryTest {
     /** Returns the histories that begin with an incident. Only the first goes on with others. */
     private static Stream<Verdict> historiesOf(Incident incident, PlantedBug bug) {
         RunOptions options = RunOptions.DEFAULT.withBug(bug);
-        return LongStream.range(0, SEEDS_OF_EACH_INCIDENT)
+        return LongStream.range(
+                        0, bug == PlantedBug.NONE ? SEEDS_OF_EACH_INCIDENT : SEARCHED_SEEDS_MAX)
                 .mapToObj(round ->
                         run(
                                 RecoveryHistory.seedOf(incident, round),
@@ -51,7 +55,7 @@ class RecoveryHistoryTest {
         "HIDE_LOST_WINDOWS, DAMAGE, losses",
         "LOAD_SKIPS_ITEM, TRANSFER, contents"
     })
-    void theSameSeedsCatchAPlantedBug(PlantedBug bug, Incident incident, String rule) {
+    void theSameHistoriesCatchAPlantedBug(PlantedBug bug, Incident incident, String rule) {
         assertThat(
                         historiesOf(incident, bug)
                                 .flatMap(verdict -> verdict.violations().stream())

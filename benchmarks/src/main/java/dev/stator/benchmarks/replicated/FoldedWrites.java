@@ -204,7 +204,8 @@ final class FoldedWrites {
                         List.of(),
                         List.of(),
                         List.of(),
-                        0);
+                        0,
+                        ArchiveAssignment.NewBackups.NONE);
         cpuNanos -= ClosedLoop.processCpuNanos();
         boolean hasMore = true;
         while (hasMore) {

@@ -32,6 +32,7 @@ public record Alarm(
     public boolean isOfItsNode() {
         return subject.isEmpty()
                 ? !name.equals(AlarmKind.BACKUPS_LOST.title())
+                        && !name.equals(AlarmKind.DELETION_WAITS.title())
                 : subject.startsWith(OF_CERTIFICATE);
     }
 

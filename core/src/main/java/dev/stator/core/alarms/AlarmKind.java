@@ -200,6 +200,13 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "Backups, or parts of a recovery window, cannot be restored. Every node raises this alarm.",
                     "[Get them back, or accept the loss](../protect/damaged-backup.md) with `stator admin accept-loss`.")),
+    DELETION_WAITS(
+            "DeletionWaits",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "A table with point-in-time recovery has been DELETING for 30 s, because the archive has no point in time of it for its system backup. The table keeps its items. Every node raises this alarm.",
+                    "The alarm names the first such table, and the cause. Remove the cause, or [give the backup up](../protect/backups.md#a-table-stays-deleting) with `stator admin accept-loss`.")),
     TRIGGER_BEHIND(
             "TriggerBehind",
             Severity.WARNING,

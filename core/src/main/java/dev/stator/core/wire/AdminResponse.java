@@ -114,6 +114,8 @@ public sealed interface AdminResponse {
      * The point-in-time recovery of a table.
      *
      * @param periodDays zero where it is disabled
+     * @param latestMillis below the earliest time while it is unknown. Routers of level 10 show
+     *     that time, and a restore to it is refused
      */
     @Tag(value = 40, since = FeatureLevel.RESTORES)
     record Recovery(int periodDays, @Signed long earliestMillis, @Signed long latestMillis)

@@ -6,7 +6,10 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What auto-admin wants of the archivist on its own node. Each assignment replaces the one before.
@@ -33,7 +36,8 @@ public record ArchiveAssignment(
         List<TableId> acceptedLosses,
         List<Need> needs,
         List<TableId> demanded,
-        long confirmedMillis) {
+        long confirmedMillis,
+        NewBackups newBackups) {
     public ArchiveAssignment {
         demanded = List.copyOf(demanded);
         vouched = List.copyOf(vouched);
@@ -89,6 +93,19 @@ public record ArchiveAssignment(
     }
 
     public record Partition(GroupId group, KeyRange range) {}
+
+    /**
+     * Asks whether the store has the objects that backups of these tables need.
+     *
+     * @param demand rises with each backup that asks
+     */
+    public record NewBackups(long demand, Set<TableId> tables) {
+        public static final NewBackups NONE = new NewBackups(0, Set.of());
+
+        public NewBackups {
+            tables = Collections.unmodifiableSet(new TreeSet<>(tables));
+        }
+    }
 
     /**
      * What the cluster needs of an earlier epoch.

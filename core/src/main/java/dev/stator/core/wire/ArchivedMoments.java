@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param reachedLsns by group, the LSN up to which the archivist takes no more copies of entries,
  *     or {@link ArchiveOrders.Reached#HOLE}. It may be that of a later manifest
  * @param writesDigest changes with the highest timestamp of any table but the system group's
+ * @param backupsChecked the last {@link ArchiveAssignment.NewBackups#demand} whose check has ended,
+ *     and whose findings are in the manifest
  */
 @Withers
 public record ArchivedMoments(
@@ -38,12 +40,13 @@ public record ArchivedMoments(
         long retentionMicros,
         Map<TableId, List<ArchiveStatus.Gap>> clockGaps,
         Map<GroupId, Long> reachedLsns,
-        long writesDigest)
+        long writesDigest,
+        long backupsChecked)
         implements ArchivedMomentsWithers {
     public static final ArchivedMoments NONE =
             new ArchivedMoments(
                     Set.of(), _ -> null, Set.of(), false, List.of(), Map.of(), 0, Map.of(),
-                    Map.of(), 0);
+                    Map.of(), 0, 0);
 
     /** The cause of the clock gaps. */
     public static final String WRONG_CLOCK =

@@ -33,7 +33,8 @@ import java.util.Optional;
  *     repairs of damaged replicas in place, the scrub, the archive
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
- *     change logs and of deleted tables' streams, the check of the archive's place
+ *     change logs and of deleted tables' streams, the check of the archive's place, layers that
+ *     were read back, protected tables
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -224,6 +225,12 @@ public final class FeatureLevel {
 
     /** Nodes tell where they archive, and operators can check that no other place is needed. */
     public static final int ARCHIVE_CHECKS = 11;
+
+    /** The name of a layer says that its writer has read it back. */
+    public static final int READ_BACK_LAYERS = 11;
+
+    /** The system group lists the tables of which the archive has a point in time. */
+    public static final int PROTECTED_TABLES = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

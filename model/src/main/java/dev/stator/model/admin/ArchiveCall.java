@@ -136,7 +136,7 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
      * What the cluster has promised to restore, and cannot.
      *
      * @param lostWindows the number of tables whose windows have lost moments
-     * @param losses only the first ones, in the order of their kinds
+     * @param losses only the first ones: the deletions that wait, and then the kinds in their order
      */
     record Losses(long lostBackups, long lostWindows, long shortBackups, List<Loss> losses) {}
 
@@ -151,7 +151,18 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
             String id,
             Optional<String> account,
             Optional<String> table,
-            String detail) {}
+            String detail) {
+        /**
+         * Begins the id of a system backup for which a deleted table keeps its items. It has the
+         * kind of a lost backup, so that earlier releases can show it and give it up. It is not
+         * counted as one.
+         */
+        public static final String DELETION = "deletion-";
+
+        public boolean isDeletion() {
+            return id.startsWith(DELETION);
+        }
+    }
 
     enum LossKind {
         @Tag(0)

@@ -29,6 +29,9 @@ final class DescribeContinuousBackupsCodec {
         out.writeNumberProperty("RecoveryPeriodInDays", recovery.recoveryPeriodInDays());
         StringsWriter.writeTime(
                 "EarliestRestorableDateTime", recovery.earliestRestorableMillis(), out);
-        StringsWriter.writeTime("LatestRestorableDateTime", recovery.latestRestorableMillis(), out);
+        if (recovery.knowsLatest()) {
+            StringsWriter.writeTime(
+                    "LatestRestorableDateTime", recovery.latestRestorableMillis(), out);
+        }
     }
 }

@@ -104,7 +104,10 @@ public final class HealthWatch implements AutoCloseable {
 
     /** Returns the losses of a quorum that last, and of backups. Any thread may call it. */
     List<Condition> conditions() {
-        return Stream.of(ofControlPlane.condition().or(ofPartitions::condition), losses.condition())
+        return Stream.of(
+                        ofControlPlane.condition().or(ofPartitions::condition),
+                        losses.condition(),
+                        losses.deletion())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -5,6 +5,7 @@ import dev.stator.core.alarms.Condition;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.model.admin.ControlCall.ListLosses;
 import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.server.metrics.Metric;
@@ -14,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the control plane has last told this process of lost backups and windows. Every process
- * keeps it, so the alarm outlasts a change of the leader and a time without one.
+ * What the control plane has last told this process of lost backups and windows, and of deletions
+ * that wait. Every process keeps it, so the alarm outlasts a change of the leader and a time
+ * without one.
  */
 final class KnownLosses {
     static final AdminRequest QUESTION = new ForwardedRead(new ListLosses(0));
@@ -24,15 +26,29 @@ final class KnownLosses {
 
     private volatile long backups = UNKNOWN;
     private volatile long windows = UNKNOWN;
+    private volatile Optional<Condition> deletion = Optional.empty();
 
     /** One thread calls this, and any thread the other methods. */
     void take(AdminResponse answer) {
         if (answer instanceof AdminResponse.Answered(LossListing(var told, boolean isComplete))) {
             backups = told.lostBackups();
+            deletion =
+                    told.losses().stream()
+                            .filter(Loss::isDeletion)
+                            .findFirst()
+                            .map(loss ->
+                                    new Condition(
+                                            AlarmKind.DELETION_WAITS,
+                                            "",
+                                            "a deletion waits for " + loss.detail()));
             if (isComplete || told.lostWindows() > Math.max(0, windows)) {
                 windows = told.lostWindows();
             }
         }
+    }
+
+    Optional<Condition> deletion() {
+        return deletion;
     }
 
     Optional<Condition> condition() {

@@ -3,6 +3,8 @@ package dev.stator.server.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ArchiveCall.Losses;
 import dev.stator.model.admin.ControlCall.LossListing;
 import java.util.List;
@@ -27,5 +29,24 @@ class KnownLossesTest {
 
         tell(0, true);
         assertThat(losses.condition()).isEmpty();
+    }
+
+    @Test
+    void aDeletionThatWaitsHasItsOwnAlarmWithTheCause() {
+        Loss waiting =
+                new Loss(
+                        LossKind.BACKUP,
+                        Loss.DELETION + 7,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "why");
+        losses.take(
+                new AdminResponse.Answered(
+                        new LossListing(new Losses(0, 0, 0, List.of(waiting)), false)));
+        assertThat(losses.condition()).isEmpty();
+        assertThat(losses.deletion()).get().asString().contains("why");
+
+        tell(0, true);
+        assertThat(losses.deletion()).isEmpty();
     }
 }

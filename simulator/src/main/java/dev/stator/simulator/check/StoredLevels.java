@@ -126,7 +126,9 @@ final class StoredLevels {
             case "dropped" -> OptionalInt.of(Math.max(2, ofTable(item)));
             case "nodes" -> OptionalInt.of(3);
             case "events" -> OptionalInt.of(4);
-            case "archive" -> OptionalInt.of(item.get("History") == null ? 9 : 10);
+            case "archive" ->
+                    OptionalInt.of(
+                            item.get("Tables") != null ? 11 : item.get("History") == null ? 9 : 10);
             case "backup" ->
                     OptionalInt.of(Math.max(ofFormat(item), ofBackup(BackupRecords.decode(item))));
             case "part" -> OptionalInt.of(6);

@@ -61,7 +61,8 @@ public final class WrongArchives {
                         right.retentionMicros(),
                         right.clockGaps(),
                         right.reachedLsns(),
-                        right.writesDigest());
+                        right.writesDigest(),
+                        right.backupsChecked());
         return new ArchiveStatus(
                 status.epoch(),
                 status.token(),

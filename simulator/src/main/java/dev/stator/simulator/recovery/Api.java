@@ -3,11 +3,14 @@ package dev.stator.simulator.recovery;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.BackupResponse;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.backups.BackupRequest;
+import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.wire.AdminRequest;
@@ -200,6 +203,15 @@ final class Api {
                 .map(told -> told.table().tableStatus());
     }
 
+    /** Returns empty while the table shows no latest restorable time. */
+    Optional<PointInTimeRecovery> recoveryOf(String table) {
+        return get(
+                        new DescribeContinuousBackupsRequest(table),
+                        DescribeContinuousBackupsResponse.class)
+                .pointInTimeRecovery()
+                .filter(PointInTimeRecovery::knowsLatest);
+    }
+
     /** Returns all items of a table, by key. */
     Map<String, Item> scan(String table) {
         Map<String, Item> items = new TreeMap<>();
@@ -252,7 +264,7 @@ final class Api {
                         .losses();
         List<Loss> losses =
                 listing.losses().stream()
-                        .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP)
+                        .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP && !loss.isDeletion())
                         .toList();
         if (losses.size() != listing.lostBackups() + listing.lostWindows()) {
             throw new BrokenPromise(Rule.LOSSES, "the counts differ from the list: " + listing);

@@ -72,7 +72,10 @@ final class Incidents {
         Incidents next = this;
         switch (incident) {
             case WRONG_ANSWERS -> wrongAnswers();
-            case DAMAGE -> damageFor(site.archive().place());
+            case DAMAGE -> {
+                new StoreFaults(site).backUpOverMissingFile();
+                damageFor(site.archive().place());
+            }
             case FAILING_OBJECT -> failingObject();
             case ACCEPTED_LOSS -> acceptedLoss();
             case OUTAGE -> outage();
@@ -234,7 +237,7 @@ final class Incidents {
                                     0,
                                     Set.copyOf(site.cluster.nodeIds())));
                     if (random.nextBoolean()) {
-                        site.restart();
+                        new StoreFaults(site).restart();
                     }
                     api.ask(
                             new OperatorRequest(
@@ -242,8 +245,13 @@ final class Incidents {
                     site.writer.burst(10 * Writer.BURST);
                 });
         claims.replaceTable(() -> {
-            api.pass(Duration.ofSeconds(random.nextInt(10)));
-            store.setConditions(Conditions.CALM);
+            if (random.nextBoolean()) {
+                new StoreFaults(site)
+                        .deleteBeforeFirstCopy(() -> store.setConditions(Conditions.CALM));
+            } else {
+                api.pass(Duration.ofSeconds(random.nextInt(10)));
+                store.setConditions(Conditions.CALM);
+            }
         });
     }
 

@@ -2,12 +2,11 @@ package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.TransferResponse;
 import dev.stator.core.operations.backups.BackupRequest;
-import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.backups.ExportTableToPointInTimeRequest;
 import dev.stator.core.operations.backups.ImportTableRequest;
 import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
@@ -101,12 +100,8 @@ final class Restores {
 
     /** Returns why the table was not restored to the LatestRestorableDateTime that it shows. */
     Optional<String> failureOfLatest(Table table) {
-        var told =
-                api.get(
-                                new DescribeContinuousBackupsRequest(table.name()),
-                                DescribeContinuousBackupsResponse.class)
-                        .pointInTimeRecovery()
-                        .orElseThrow();
+        PointInTimeRecovery told =
+                api.await("a latest restorable time", () -> api.recoveryOf(table.name()));
         Moment moment = new Moment(table, told.latestRestorableMillis());
         String target = site.newName("restored");
         long calledMillis = api.nowMillis();

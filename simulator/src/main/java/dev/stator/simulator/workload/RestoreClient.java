@@ -264,7 +264,8 @@ public final class RestoreClient {
                                     : Optional.empty();
                     long latest =
                             window.map(PointInTimeRecovery::latestRestorableMillis).orElse(0L);
-                    if (window.isEmpty() || (isLast && latest <= stoppedMillis)) {
+                    if (window.filter(PointInTimeRecovery::knowsLatest).isEmpty()
+                            || (isLast && latest <= stoppedMillis)) {
                         later(this::next);
                     } else if (isLast || random.nextBoolean()) {
                         new Restoring(source, latest).begin(isLast);

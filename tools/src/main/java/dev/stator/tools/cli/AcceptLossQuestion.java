@@ -41,6 +41,7 @@ final class AcceptLossQuestion extends Question {
                 "Lists lost backups and restore points, or gives them up.",
                 "Without arguments it only lists the losses. A loss that you give up cannot be restored afterwards, and no longer raises an alarm.",
                 "A backup that you give up shows as DELETED for seven days. If the cluster no longer has an archive, giving up a recovery window disables the table's point-in-time recovery. The command needs feature level 10.",
+                "The list also shows each deleted table that keeps its items, because the archive has no point in time of it yet. If you name one, the table goes without a system backup. --all leaves these out.",
                 "A loss also ends when the backup is deleted or expires, or when the lost times leave the recovery period.");
         exitCodes(
                 "Nothing is lost, or the losses that you named are given up.",
@@ -65,6 +66,7 @@ final class AcceptLossQuestion extends Question {
                 break;
             }
             String id = takesAll ? listed.firstEntry().getKey() : idOf(names.get(i));
+            listed.putAll(LossTable.of(told.answer()).deletions());
             told = accept(client, id);
             if (!asJson) {
                 out.println("given up: " + listed.getOrDefault(id, id));
@@ -106,6 +108,11 @@ final class AcceptLossQuestion extends Question {
                 lines.isEmpty()
                         ? "no loss is left to accept"
                         : "These are available again once their objects can be read. To give them up for good, name them or add --all.");
+        List<String> deletions = LossTable.of(archive).deletionLines();
+        if (!deletions.isEmpty()) {
+            lines.addAll(deletions);
+            lines.add("To delete such a table without a system backup, name its deletion.");
+        }
         return String.join(System.lineSeparator(), lines);
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The losses in an answer of DescribeArchive. */
@@ -45,10 +46,29 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
         return lost().filter(loss -> loss.table().equals(Optional.of(table))).count();
     }
 
+    /** Returns the details of the listed deletions that wait, by their identifiers. */
+    public SequencedMap<String, String> deletions() {
+        SequencedMap<String, String> details = new LinkedHashMap<>();
+        losses.losses().stream()
+                .filter(Loss::isDeletion)
+                .forEach(loss -> details.put(loss.id(), loss.detail()));
+        return details;
+    }
+
+    public List<String> deletionLines() {
+        return deletions().entrySet().stream()
+                .map(each -> "waiting %s: %s".formatted(each.getKey(), each.getValue()))
+                .toList();
+    }
+
     List<Problem> problems() {
-        return Stream.concat(
+        return Stream.of(
                         problem(Kind.BACKUP_LOST, LossKind.BACKUP, losses.lostBackups()),
-                        problem(Kind.WINDOW_LOST, LossKind.WINDOW, losses.lostWindows()))
+                        problem(Kind.WINDOW_LOST, LossKind.WINDOW, losses.lostWindows()),
+                        deletions().values().stream()
+                                .limit(1)
+                                .map(detail -> new Problem(Kind.DELETION_WAITS, "", detail)))
+                .flatMap(Function.identity())
                 .toList();
     }
 
@@ -78,9 +98,13 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
         return lines;
     }
 
-    /** Returns the lines of the losses, and then those of the short backups. */
+    /** Returns the lines of the losses, of the deletions that wait, and of the short backups. */
     List<String> lines() {
-        return Stream.concat(lostLines().stream(), listed(LossKind.SHORT_BACKUP).map(Loss::detail))
+        return Stream.of(
+                        lostLines().stream(),
+                        deletionLines().stream(),
+                        listed(LossKind.SHORT_BACKUP).map(Loss::detail))
+                .flatMap(Function.identity())
                 .toList();
     }
 
@@ -89,6 +113,6 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
     }
 
     private Stream<Loss> listed(LossKind kind) {
-        return losses.losses().stream().filter(loss -> loss.kind() == kind);
+        return losses.losses().stream().filter(loss -> loss.kind() == kind && !loss.isDeletion());
     }
 }

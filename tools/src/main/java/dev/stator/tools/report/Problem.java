@@ -93,6 +93,10 @@ public final class Problem {
                 "restore points are lost",
                 "Parts of a recovery window cannot be restored.",
                 new SameAs("BackupsLost")),
+        DELETION_WAITS(
+                "a deletion waits",
+                "A deleted table keeps its items until the archive has a point in time of it.",
+                new SameAs("DeletionWaits")),
         ARCHIVE_FINDING(
                 "the archive has an open finding",
                 "The archive has an open finding.",

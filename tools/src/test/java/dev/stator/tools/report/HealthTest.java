@@ -230,6 +230,17 @@ class HealthTest {
     }
 
     @Test
+    void aDeletionThatWaitsIsAProblemAndNoLoss() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        var archive =
+                Answers.archive("{'Losses':[{'Kind':'BACKUP','Id':'deletion-7','Detail':'why'}]}");
+        health.addArchive(archive);
+        assertThat(health.forPeople()).contains("unhealthy", "a deletion waits: why");
+        assertThat(LossTable.of(archive).acceptable()).as("what --all gives up").isEmpty();
+        assertThat(LossTable.of(archive).lines()).containsExactly("waiting deletion-7: why");
+    }
+
+    @Test
     void aFullArchiveIsNamedSo() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(

@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin.archive;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
@@ -106,6 +107,29 @@ public final class ArchiveAdmin {
     public Optional<ArchiveStatus.Window> restorable(TableId table) {
         return status().flatMap(
                         status -> control.orElseThrow().restorable(table, status.windowOf(table)));
+    }
+
+    /** Returns whether {@link #restorable} ends no earlier than in any former tenure. */
+    public boolean knowsLatest(TableId table) {
+        EpochRecord record = context.records().epoch();
+        if (status().isPresent()) {
+            // The next tenure goes by the record, which notes the first manifest a moment later.
+            return (record.hasManifest() || status().get().manifest().number() == 0)
+                    && (window(table).isPresent() || !isReading(0));
+        }
+        boolean isRecordRead =
+                record.exists() || control.filter(ArchiveControl::isSettled).isPresent();
+        return isRecordRead && !record.hasManifest() && record.cause().isEmpty();
+    }
+
+    /**
+     * Returns whether the archive has any moment of a table with point-in-time recovery. Until this
+     * tenure has read the archive, what the last one has recorded stands.
+     */
+    public boolean hasMomentOf(TableId table) {
+        return status().isPresent()
+                ? restorable(table).isPresent()
+                : context.records().protectedTables().tables().contains(table);
     }
 
     /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */
@@ -314,6 +338,14 @@ public final class ArchiveAdmin {
     /** Asks the archivist to read all objects now, because a reader may have met a bad one. */
     public void checkObjects() {
         control.ifPresent(ArchiveControl::check);
+    }
+
+    /**
+     * Asks the archivist whether the store has what a new backup of the table needs. It has
+     * answered once {@link ArchivedMoments#backupsChecked} reaches the result.
+     */
+    public long checkForBackup(TableId table) {
+        return control.orElseThrow().checkForBackup(table);
     }
 
     /** Returns whether a node that is not away has entries that the archive has not folded yet. */

@@ -7,6 +7,7 @@ import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveAssignment.NewBackups;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
@@ -51,6 +52,7 @@ final class ArchiveControl {
     private final BaseOrders bases;
     private final ArchiveEvents events;
     private final OtherEpochs others;
+    private final Protection protection;
 
     /** The tables whose losses in the present epoch the archivist is to give up. */
     private final Set<TableId> accepted = new TreeSet<>();
@@ -58,6 +60,7 @@ final class ArchiveControl {
     private @Nullable ArchiveAssignment assigned;
     private long checkDemand;
     private long confirmedMillis;
+    private NewBackups newBackups = NewBackups.NONE;
     private boolean hasNews;
 
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
@@ -70,6 +73,7 @@ final class ArchiveControl {
         bases = new BaseOrders(context, poll, term);
         events = new ArchiveEvents(context);
         others = new OtherEpochs(context, port.places(), epoch, poll, tables);
+        protection = new Protection(context);
     }
 
     OtherEpochs others() {
@@ -114,6 +118,7 @@ final class ArchiveControl {
 
     void changed(TableRecord record) {
         hasNews |= tables.changed(record);
+        protection.changed(record);
     }
 
     void tick() {
@@ -126,6 +131,11 @@ final class ArchiveControl {
         Optional<ArchiveStatus> confirmed = confirmed();
         demands.advance(confirmed);
         others.tick(confirmed, checkDemand);
+        confirmed
+                .filter(_ -> !others.isReading(0))
+                .ifPresent(status ->
+                        protection.review(
+                                table -> restorable(table, status.windowOf(table)).isPresent()));
         accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
         epoch.claim().ifPresent(this::assign);
@@ -208,7 +218,8 @@ final class ArchiveControl {
                         List.copyOf(accepted),
                         others.needs(),
                         demands.awaited(),
-                        confirmedMillis);
+                        confirmedMillis,
+                        newBackups);
         if (!assignment.equals(assigned)) {
             assigned = assignment;
             port.assign(assignment);
@@ -351,6 +362,17 @@ final class ArchiveControl {
 
     List<ClusterNode> storageNodes() {
         return poll.storageNodes();
+    }
+
+    /** A demand names the tables of all earlier ones, unless these are served. */
+    long checkForBackup(TableId table) {
+        Set<TableId> wanted = new TreeSet<>(Set.of(table));
+        if (confirmed().map(status -> status.moments().backupsChecked()).orElse(0L)
+                < newBackups.demand()) {
+            wanted.addAll(newBackups.tables());
+        }
+        newBackups = new NewBackups(newBackups.demand() + 1, wanted);
+        return newBackups.demand();
     }
 
     /** Returns whether a node that is not away has entries that are not folded yet. */

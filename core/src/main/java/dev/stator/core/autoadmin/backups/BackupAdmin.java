@@ -49,8 +49,9 @@ public final class BackupAdmin {
         this.tables = tables;
         this.records = context.records().backups();
         this.rules = new BackupRules(context, archive);
-        this.losses = new Losses(context, archive);
-        this.upkeep = new BackupUpkeep(context, archive, rules, losses);
+        HeldDeletions held = new HeldDeletions(context, archive);
+        this.losses = new Losses(context, archive, held);
+        this.upkeep = new BackupUpkeep(context, archive, rules, losses, held);
         archive.pinBy(upkeep::pins);
         tables.holdDeletions(upkeep::holdsDeletion);
     }

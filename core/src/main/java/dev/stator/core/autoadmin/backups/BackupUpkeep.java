@@ -45,6 +45,7 @@ final class BackupUpkeep {
     private final ArchiveAdmin archive;
     private final BackupRules rules;
     private final Losses losses;
+    private final HeldDeletions held;
     private final BackupRecords records;
     private final NavigableMap<Backup.Key, Creation> creations = new TreeMap<>();
 
@@ -68,7 +69,13 @@ final class BackupUpkeep {
     private boolean hasSurplus;
     private boolean isBusy;
 
-    BackupUpkeep(AdminContext context, ArchiveAdmin archive, BackupRules rules, Losses losses) {
+    BackupUpkeep(
+            AdminContext context,
+            ArchiveAdmin archive,
+            BackupRules rules,
+            Losses losses,
+            HeldDeletions held) {
+        this.held = held;
         this.context = context;
         this.archive = archive;
         this.rules = rules;
@@ -121,6 +128,7 @@ final class BackupUpkeep {
      */
     boolean holdsDeletion(TableRecord table) {
         return deleted.contains(table.id())
+                || backupsOf(table).anyMatch(held::holds)
                 || (archive.isAvailable()
                         && (!records.isLoaded()
                                 || backupsOf(table)

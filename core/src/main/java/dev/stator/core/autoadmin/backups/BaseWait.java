@@ -7,7 +7,10 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
 
-/** Decides how long a deleted table keeps its replicas for the bases of its system backup. */
+/**
+ * Decides how long a deleted table keeps its replicas for the bases that would make its system
+ * backup whole. A table of which the archive has no moment waits on; see {@link HeldDeletions}.
+ */
 final class BaseWait {
     /** The wait without progress. */
     private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -30,7 +33,6 @@ final class BaseWait {
     // Only a new minimum is progress, so the wait ends also where bases are lost again and again.
     private long fewestOfAll = Long.MAX_VALUE;
     private long fewestOfTable = Long.MAX_VALUE;
-    private boolean hasLastCome;
 
     private long progressedNanos;
     private long workedNanos;
@@ -60,9 +62,6 @@ final class BaseWait {
         if (ofTable > 0 && (ofAll < fewestOfAll || ofTable < fewestOfTable)) {
             fewestOfAll = Math.min(fewestOfAll, ofAll);
             fewestOfTable = Math.min(fewestOfTable, ofTable);
-            progressedNanos = context.nowNanos();
-        } else if (ofTable == 0 && fewestOfTable != Long.MAX_VALUE && !hasLastCome) {
-            hasLastCome = true; // The window may still lack its marks.
             progressedNanos = context.nowNanos();
         }
     }

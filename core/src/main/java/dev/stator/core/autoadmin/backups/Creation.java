@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  *            the later of the call's time and the highest timestamp in the archive
  * a moment   it waits until the pinned moment is whole, and the archive has the record with that
  *            moment. If the moment falls into a gap, it takes a later one
+ * a check    it waits until the archivist has found the objects in the store. If one is missing,
+ *            the moment is not whole any more
  * available  or failed
  * </pre>
  *
@@ -61,7 +63,9 @@ final class Creation {
     private final long beganNanos;
     private long demandedNanos;
     private long expectsSinceNanos;
-    private boolean wasTooLarge;
+
+    /** The demand for the check of its objects, or zero while the archive lacks the backup. */
+    private long check;
 
     Creation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
         this.context = context;
@@ -82,12 +86,10 @@ final class Creation {
     /** Asks for uploads, and notes outages and the progress of bases. */
     void tick() {
         long nowNanos = context.nowNanos();
-        if (!isTableGone()) {
-            wasTooLarge =
-                    archive.status()
-                            .filter(status ->
-                                    status.moments().givenUp().contains(backup.table().id()))
-                            .isPresent();
+        if (archive.status().filter(this::isArchived).isEmpty()) {
+            check = 0;
+        } else if (check == 0) {
+            check = archive.checkForBackup(backup.table().id());
         }
         boolean isOut = archive.outage().isPresent();
         if (backup.type() == Backup.Type.SYSTEM) {
@@ -140,14 +142,27 @@ final class Creation {
                         : Math.max(created, millis + 1));
     }
 
-    private Optional<Backup.State> nextState(ArchiveStatus status) {
-        Optional<TableMoment> moment =
-                backup.moment().filter(known -> known.epoch() == status.epoch());
-        if (moment.map(BackupRules::pinOf)
+    private Optional<TableMoment> momentIn(ArchiveStatus status) {
+        return backup.moment().filter(known -> known.epoch() == status.epoch());
+    }
+
+    private boolean isWhole(ArchiveStatus status) {
+        return momentIn(status)
+                .map(BackupRules::pinOf)
                 .filter(status.moments().wholePins()::contains)
-                .isPresent()) {
-            return status.moments().reachOf(TableId.NONE).demand() >= demand
-                    ? Optional.of(new Backup.Available(moment.get()))
+                .isPresent();
+    }
+
+    /** Returns whether the manifest has the backup's items and its record. */
+    private boolean isArchived(ArchiveStatus status) {
+        return isWhole(status) && status.moments().reachOf(TableId.NONE).demand() >= demand;
+    }
+
+    private Optional<Backup.State> nextState(ArchiveStatus status) {
+        Optional<TableMoment> moment = momentIn(status);
+        if (isWhole(status)) {
+            return check != 0 && status.moments().backupsChecked() >= check
+                    ? moment.map(Backup.Available::new)
                     : Optional.empty();
         }
         return backup.type() == Backup.Type.SYSTEM
@@ -244,9 +259,7 @@ final class Creation {
         if (!isOver) {
             return Optional.empty();
         }
-        if (wasTooLarge) {
-            return failed(BackupRules.FULL);
-        }
+
         String cause = "the archive has no restore point of the deleted table";
         return recordsLosses()
                 ? Optional.of(new Backup.Lost(Optional.empty(), cause))

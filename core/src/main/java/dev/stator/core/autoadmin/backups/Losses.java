@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  */
 final class Losses {
     private static final String WINDOW = "window-";
-    private static final String NO_ARCHIVE =
+    static final String NO_ARCHIVE =
             "the node that leads the control plane lacks the key 'archive' in its configuration";
 
     private static final ApiError NOT_STORED =
@@ -54,8 +54,10 @@ final class Losses {
     private final AdminContext context;
     private final ArchiveAdmin archive;
     private final BackupRecords records;
+    private final HeldDeletions held;
 
-    Losses(AdminContext context, ArchiveAdmin archive) {
+    Losses(AdminContext context, ArchiveAdmin archive, HeldDeletions held) {
+        this.held = held;
         this.context = context;
         this.archive = archive;
         this.records = context.records().backups();
@@ -63,7 +65,7 @@ final class Losses {
 
     /** Returns the backup in the state that the last check gives it. Its record follows. */
     Backup judged(Backup backup) {
-        if (backup.isGone()) {
+        if (backup.isGone() || held.holds(backup)) {
             return backup;
         }
         if (backup.isLost() && backup.moment().isEmpty()) {
@@ -127,12 +129,15 @@ final class Losses {
         return archive.status().isPresent() || archive.knowsAllLosses();
     }
 
+    /** The first deletion that waits is listed whatever the limit, since the alarm names it. */
     LossListing list(int limit) {
         List<Backup> all = records.all().stream().map(this::judged).toList();
         List<Backup> lost = all.stream().filter(Backup::isLost).toList();
         List<Backup> areShort =
                 all.stream().filter(backup -> backup.isAvailable() && backup.isShort()).toList();
         NavigableMap<TableId, String> windows = windows();
+        int most = Math.clamp(limit, 0, ListLosses.LIMIT_MAX);
+        List<Loss> deletions = held.listed().limit(Math.max(1, most / 2)).toList();
         Stream<Loss> losses =
                 Stream.concat(
                         lost.stream().map(Losses::listed),
@@ -143,19 +148,29 @@ final class Losses {
                         lost.size(),
                         windows.size(),
                         areShort.size(),
-                        Stream.concat(losses, areShort.stream().map(Losses::listed))
-                                .limit(Math.clamp(limit, 0, ListLosses.LIMIT_MAX))
+                        Stream.concat(
+                                        deletions.stream(),
+                                        Stream.concat(
+                                                losses, areShort.stream().map(Losses::listed)))
+                                .limit(Math.max(most, deletions.size()))
                                 .toList()),
                 isComplete());
     }
 
-    /** Returns the lost backup that the list has under this identifier. */
+    /** Returns the backup that the list has under this identifier, in the state of a lost one. */
     Optional<Backup> findBackup(String id) {
         return records.all().stream()
                 .filter(backup -> backup.key().path().equals(id))
                 .map(this::judged)
                 .filter(Backup::isLost)
-                .findFirst();
+                .findFirst()
+                .or(() ->
+                        held.find(id)
+                                .map(backup ->
+                                        lost(
+                                                backup,
+                                                "its table was deleted without a copy, because "
+                                                        + held.causeOf(backup))));
     }
 
     /** Returns the table whose lost moments the list has under this identifier. */

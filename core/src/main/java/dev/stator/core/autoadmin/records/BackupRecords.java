@@ -41,6 +41,13 @@ public final class BackupRecords extends SystemCollection<Backup.Key, Backup> {
                 "a finished backup loses its moment without an operator",
                 before.state(),
                 after.state());
+        Invariants.check(
+                !before.isCreating()
+                        || !after.isAvailable()
+                        || before.moment().equals(after.moment()),
+                "a backup becomes available at another moment than the one that was checked",
+                before.state(),
+                after.state());
     }
 
     /** The caller must have judged this very version of the record. */

@@ -45,6 +45,7 @@ public final class ClusterRecords {
     private final SystemRecord<ThrottlingSetting> throttling;
     private final SystemRecord<EventList> events;
     private final SystemRecord<EpochRecord> epoch;
+    private final SystemRecord<ProtectedTables> protectedTables;
     private final SystemRecord<JobList> jobs;
     private final TransferRecords transfers;
     private final BackupRecords backups;
@@ -80,6 +81,7 @@ public final class ClusterRecords {
         throttling = new SystemRecord<>(ThrottlingItem.FORMAT, partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
+        protectedTables = new SystemRecord<>(ProtectedTables.FORMAT, partition, writer);
         jobs = new SystemRecord<>(JobList.format(this::level), partition, writer);
         transfers = new TransferRecords(partition, writer, this::level);
         backups = new BackupRecords(partition, writer, this::level);
@@ -118,6 +120,11 @@ public final class ClusterRecords {
     /** Returns the archive's epoch as {@link #loadEpoch} has read it, or a write has left it. */
     public EpochRecord epoch() {
         return epoch.value();
+    }
+
+    /** Returns them as {@link #loadEpoch} has read them, or a write has left them. */
+    public ProtectedTables protectedTables() {
+        return protectedTables.value();
     }
 
     public TransferRecords transfers() {
@@ -292,7 +299,7 @@ public final class ClusterRecords {
      * first, since the archivist must never be told pins without theirs.
      */
     public void loadEpoch(Runnable then) {
-        backups.load(() -> epoch.load(then));
+        backups.load(() -> loadAtOnce(List.of(epoch, protectedTables), then));
     }
 
     /** Reads in parallel, because a new tenure serves nothing until all records are read. */
@@ -353,6 +360,10 @@ public final class ClusterRecords {
 
     public void replace(EpochRecord before, EpochRecord after, Consumer<Commit> then) {
         epoch.replace(before, after, then);
+    }
+
+    public void replace(ProtectedTables before, ProtectedTables after, Consumer<Commit> then) {
+        protectedTables.replace(before, after, then);
     }
 
     public void replace(JobList before, JobList after, Consumer<Commit> then) {

@@ -17,6 +17,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -140,21 +141,26 @@ public final class RecoveryAdmin {
 
     private void answerWhenSettled(
             TableDescriptor table, long deadlineNanos, Consumer<AdminResponse> reply) {
-        if (table.settings().recovery() == null || !context.host().settlesAtOnce()) {
+        boolean settles = context.host().settlesAtOnce();
+        BooleanSupplier isRead =
+                () -> archive.knowsLatest(table.id()) || archive.outage().isPresent();
+        if (table.settings().recovery() == null || (!settles && isRead.getAsBoolean())) {
             reply.accept(described(table));
             return;
         }
         long nowMillis = context.wallMillis();
-        archive.settleUntil(
-                table.id(),
+        BooleanSupplier isSettled =
                 () ->
                         RestorableTimes.hasReached(archive.window(table.id()), nowMillis)
-                                && archive.aheadOfClock(table.id()).isEmpty(),
+                                && archive.aheadOfClock(table.id()).isEmpty();
+        archive.settleUntil(
+                table.id(),
+                settles ? isSettled : isRead,
                 deadlineNanos - context.nowNanos(),
                 () -> reply.accept(described(table)));
     }
 
-    /** While no windows are known, the latest restorable time is the earliest one. */
+    /** Before the archive is read, any latest time could lie below one that a client has seen. */
     private AdminResponse described(TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null) {
@@ -162,7 +168,11 @@ public final class RecoveryAdmin {
         }
         RestorableTimes times = times(table, archive.earliestMillis(recovery));
         return new AdminResponse.Recovery(
-                recovery.periodDays(), times.earliestMillis(), times.latestMillis());
+                recovery.periodDays(),
+                times.earliestMillis(),
+                archive.knowsLatest(table.id())
+                        ? times.latestMillis()
+                        : times.earliestMillis() - 1);
     }
 
     private boolean isYoung(long sinceMillis) {

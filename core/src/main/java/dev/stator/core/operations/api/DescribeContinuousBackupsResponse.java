@@ -12,5 +12,10 @@ public record DescribeContinuousBackupsResponse(Optional<PointInTimeRecovery> po
         implements ApiResponse {
     /** An enabled point-in-time recovery; the restorable times are in milliseconds since 1970. */
     public record PointInTimeRecovery(
-            int recoveryPeriodInDays, long earliestRestorableMillis, long latestRestorableMillis) {}
+            int recoveryPeriodInDays, long earliestRestorableMillis, long latestRestorableMillis) {
+        /** An unknown latest time lies below the earliest, and clients are not shown it. */
+        public boolean knowsLatest() {
+            return latestRestorableMillis >= earliestRestorableMillis;
+        }
+    }
 }

@@ -135,6 +135,7 @@ final class ScriptedArchive implements ArchivePort {
                         store.retentionMillis * 1000,
                         Map.of(),
                         store.reachedLsns,
+                        0,
                         0));
     }
 }

@@ -24,6 +24,7 @@ import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
@@ -326,18 +327,41 @@ class RestoreJobTest {
     }
 
     @Test
-    void recoveryIsDescribedWhileTheStoreIsAway() {
+    void recoveryIsDescribedWithoutALatestTimeWhileANewLeaderCannotReadTheArchive() {
+        for (NodeId each : List.of(NODE_A, NODE_B)) {
+            node(each).manifest =
+                    new ArchiveStatus.Manifest(1, world.wallMillis(), 0, 0, List.of());
+        }
+        AdminRequest describe = new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE);
+        world.run(1_000);
+        AdminResponse before = world.ask(describe);
         isStoreAway = true;
-        world.run(660_000);
+        world.lead(NODE_B);
+        world.run(1_000);
+
+        List<Long> calls =
+                List.of(
+                        world.begin(describe),
+                        world.begin(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1)));
+        world.run(4_000);
+        assertThat(calls)
+                .map(world::answer)
+                .containsOnly(new AdminResponse.Recovery(1, enabledMillis, enabledMillis - 1));
+
+        long waiting = world.begin(describe);
+        world.run(2_000);
+        isStoreAway = false;
+        world.run(1_000);
+        assertThat(world.answer(waiting)).isEqualTo(before);
+    }
+
+    @Test
+    void recoveryHasALatestTimeWhileTheStoreHasNeverAnswered() {
+        isStoreAway = true;
         world.lead(NODE_B);
         world.run(1_000);
         assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
-                .isInstanceOfSatisfying(
-                        AdminResponse.Recovery.class,
-                        recovery -> {
-                            assertThat(recovery.periodDays()).isPositive();
-                            assertThat(recovery.latestMillis()).isEqualTo(enabledMillis);
-                        });
+                .isEqualTo(new AdminResponse.Recovery(1, enabledMillis, enabledMillis));
     }
 
     @Test
@@ -618,6 +642,7 @@ class RestoreJobTest {
                                 0,
                                 Map.of(TableId.NONE, gaps),
                                 Map.of(),
+                                0,
                                 0);
 
         world.ask(

@@ -34,6 +34,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public List<GroupId> wantedBases = List.of();
     public List<GroupId> basesUnderWay = List.of();
     public long demand;
+    public ArchiveStatus.Manifest manifest = ArchiveStatus.Manifest.NONE;
     public List<TableId> demanded = List.of();
     Optional<JobWorker.Found> found = Optional.empty();
     List<JobWorker.Report> reports = List.of();
@@ -114,7 +115,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                 given.claim().token(),
                                 ArchiveStatus.State.OPEN,
                                 error,
-                                ArchiveStatus.Manifest.NONE,
+                                manifest,
                                 windows.get().orElseThrow().stream()
                                         .sorted(Comparator.comparing(ArchiveStatus.Window::table))
                                         .toList(),

@@ -11,6 +11,7 @@ import dev.stator.model.Item;
 import dev.stator.model.table.TableId;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of the attribute that feature level 10 adds never change. */
@@ -63,5 +64,17 @@ class EpochRecordTest {
     @Test
     void aRecordBelowTheLevelHasNone() {
         assertThat(EpochRecord.FORMAT.encode().apply(plain, "write").get("History")).isNull();
+    }
+
+    @Test
+    void theProtectedTablesHaveTheirBytes() {
+        ProtectedTables record =
+                new ProtectedTables(3, new TreeSet<>(List.of(new TableId(5), new TableId(305))));
+
+        Item item = ProtectedTables.FORMAT.encode().apply(record, "write");
+
+        assertThat(item.get("Tables"))
+                .isEqualTo(new AttributeValue.B(Bytes.wrap(HexFormat.of().parseHex("05ac02"))));
+        assertThat(ProtectedTables.FORMAT.decode().apply(item)).isEqualTo(record);
     }
 }

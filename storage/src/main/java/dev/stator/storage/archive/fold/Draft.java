@@ -437,7 +437,8 @@ final class Draft {
 
     /** The token keeps apart the layers of archivists that go on from one manifest. */
     Layer.Id newLayerId() {
-        return new Layer.Id(number, token + layersBegun++);
+        Layer.Id id = new Layer.Id(number, token + layersBegun++);
+        return level >= FeatureLevel.READ_BACK_LAYERS ? id.readBack() : id;
     }
 
     @Nullable Layer layer(Layer.Id id) {

@@ -7,10 +7,13 @@ import dev.stator.storage.archive.layer.PartCheck;
 import dev.stator.storage.archive.manifest.Manifests;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads every object of the manifest, one in each step. A layer is read when half a period has
- * passed since it was written or read, at a rate at which all layers take the other half. On
- * demand, and when damage is found, all are read at once. Damaged parts are read again every few
- * seconds, since they may be back.
+ * passed since it was last read, at a rate at which all layers take the other half. On demand, and
+ * when damage is found, all are read at once. Damaged parts are read again every few seconds, since
+ * they may be back.
  */
 final class ObjectCheck {
     private static final double BYTES_PER_MICRO_MIN = 1;
@@ -48,6 +51,9 @@ final class ObjectCheck {
 
     private boolean isManifestDemanded;
 
+    /** The indexes of the parts that nobody is known to have read. The map is never iterated. */
+    private final Map<Layer.Id, BitSet> unread = new HashMap<>();
+
     /** The layer that is being read, the index of its next part, and when that began. */
     private Layer.@Nullable Id current;
 
@@ -68,6 +74,21 @@ final class ObjectCheck {
         this.epoch = epoch;
         this.draft = draft;
         this.periodMicros = periodMicros;
+        for (Layer layer : draft.layers()) {
+            if (!layer.id().isReadBack()) {
+                unread.computeIfAbsent(layer.id(), _ -> new BitSet()).set(0, layer.parts().size());
+            }
+        }
+    }
+
+    /** Returns whether the part at an index has been read since it was written. */
+    boolean wasRead(Layer layer, int index) {
+        BitSet parts = unread.get(layer.id());
+        return parts == null || !parts.get(index);
+    }
+
+    boolean wereAllRead() {
+        return draft.layers().stream().noneMatch(layer -> unread.containsKey(layer.id()));
     }
 
     long demandServed() {
@@ -97,7 +118,7 @@ final class ObjectCheck {
     /** Returns whether there was something to do. */
     boolean step() throws IOException {
         if (isManifestDemanded) {
-            checkManifest();
+            var _ = checkManifest();
             isManifestDemanded = false;
             return true;
         }
@@ -170,10 +191,18 @@ final class ObjectCheck {
         return draft.isChanged();
     }
 
-    private void check(Layer layer, int index) throws IOException {
+    /** Reads the part at an index, and gives the draft what is wrong with it. */
+    void check(Layer layer, int index) throws IOException {
         Optional<Damage> known = layer.parts().get(index).damage();
         Optional<Damage> damage = PartCheck.damageOf(epoch, layer, index);
         draft.checked(layer.id(), index, damage);
+        BitSet parts = unread.get(layer.id());
+        if (parts != null) {
+            parts.clear(index);
+            if (parts.isEmpty()) {
+                unread.remove(layer.id());
+            }
+        }
         if (known.isEmpty() && damage.isPresent() && demanded.isEmpty()) {
             draft.layers().forEach(other -> demanded.add(other.id()));
         }
@@ -209,15 +238,20 @@ final class ObjectCheck {
         }
     }
 
-    /** The draft has all that the manifest had, so its successor repairs the damage. */
-    private void checkManifest() throws IOException {
+    /**
+     * Returns whether the latest manifest reads well. The draft has all that it had, so its
+     * successor repairs any damage.
+     */
+    boolean checkManifest() throws IOException {
         try {
             new Manifests(epoch).check(draft.number());
+            return true;
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             draft.found(bad.kind(), bad.detail(), false);
             draft.sections().changedAll();
             draft.changed();
+            return false;
         }
     }
 }

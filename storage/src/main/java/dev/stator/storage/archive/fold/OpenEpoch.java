@@ -42,6 +42,7 @@ final class OpenEpoch {
         MERGE,
         TRASH,
         CHECK,
+        BACKUPS,
         SWEEP
     }
 
@@ -55,6 +56,7 @@ final class OpenEpoch {
     private final Fold fold;
     private final Merges merges;
     private final ObjectCheck check;
+    private final BackupCheck backups;
     private final EpochWatch watch;
     private final Sweep sweep;
     private final WantedBases wanted;
@@ -78,6 +80,7 @@ final class OpenEpoch {
     private long pausedMicros;
 
     private long checkServed;
+    private long backupsServed;
 
     private @Nullable ArchiveAssignment followed;
     private final Deque<Task> turns = new ArrayDeque<>(List.of(Task.values()));
@@ -96,6 +99,7 @@ final class OpenEpoch {
         trash = new Trash(epoch, draft);
         fold = new Fold(epoch, options, draft, logs, trash);
         check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
+        backups = new BackupCheck(epoch, draft, check);
         merges = new Merges(epoch, options, draft, trash, check);
         sweep = new Sweep(watch, draft, logs, trash, merges::writes);
         waiting = new WaitingMarks(epoch, latest, draft);
@@ -136,6 +140,7 @@ final class OpenEpoch {
             draft.follow(assignment);
             logs.vouch(assignment.vouched());
             check.demand(assignment.checkDemand());
+            backups.demand(assignment.newBackups());
         }
         boolean isDue = pausedMicros >= pauseMicros;
         boolean wasLarge = pauseMicros > 0;
@@ -191,6 +196,7 @@ final class OpenEpoch {
             case MERGE -> merges.step();
             case TRASH -> trash.step();
             case CHECK -> check.step();
+            case BACKUPS -> backups.step();
             case SWEEP -> sweep.step();
         };
     }
@@ -218,6 +224,7 @@ final class OpenEpoch {
         }
         trash.release();
         checkServed = check.demandServed();
+        backupsServed = backups.served();
         return true;
     }
 
@@ -252,7 +259,8 @@ final class OpenEpoch {
                 published.windows(wanted.stalledTables()),
                 published.findings(),
                 wanted.groups(),
-                new ArchiveStatus.Check(published.checkedMillis(), checkServed),
-                published.moments(draft.isFull()));
+                new ArchiveStatus.Check(
+                        check.wereAllRead() ? published.checkedMillis() : 0, checkServed),
+                published.moments().withIsFull(draft.isFull()).withBackupsChecked(backupsServed));
     }
 }

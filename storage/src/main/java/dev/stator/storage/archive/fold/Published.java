@@ -110,7 +110,8 @@ final class Published {
                 manifest.head().retentionMicros(),
                 clockGaps,
                 reachedLsns,
-                writesDigest);
+                writesDigest,
+                0);
     }
 
     private @Nullable Reach reachOf(TableId table) {
@@ -126,8 +127,8 @@ final class Published {
         return manifest.head();
     }
 
-    ArchivedMoments moments(boolean isFull) {
-        return moments.withIsFull(isFull);
+    ArchivedMoments moments() {
+        return moments;
     }
 
     ArchiveStatus.Manifest summary() {
@@ -188,7 +189,7 @@ final class Published {
                 .toList();
     }
 
-    /** Returns a time since which every layer has been written or read. */
+    /** Returns the lowest {@link Layer#checkedMicros}. */
     long checkedMillis() {
         return millis(
                 manifest.layers().stream()

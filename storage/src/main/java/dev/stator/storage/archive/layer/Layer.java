@@ -13,7 +13,8 @@ import java.util.SortedMap;
  * {@link Rank}. They lie in parts, one object each.
  *
  * @param firstBound the bound of the first key
- * @param checkedMicros every part was written or read whole at this time or later
+ * @param checkedMicros every part was read whole at this time or later. Unless the layer {@link
+ *     Id#isReadBack}, a part may only have been written then
  */
 public record Layer(Id id, Bytes firstBound, List<Part> parts, long checkedMicros) {
     public Layer {
@@ -24,7 +25,16 @@ public record Layer(Id id, Bytes firstBound, List<Part> parts, long checkedMicro
      * @param manifest the number of the writer's latest manifest when it began the layer
      * @param serial tells apart the layers that began then
      */
-    public record Id(long manifest, long serial) {}
+    public record Id(long manifest, long serial) {
+        /** Returns the id for a writer that reads each part back. No other serial is negative. */
+        public Id readBack() {
+            return new Id(manifest, serial | Long.MIN_VALUE);
+        }
+
+        public boolean isReadBack() {
+            return serial < 0;
+        }
+    }
 
     /**
      * One object of a layer.

@@ -6,9 +6,11 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -139,9 +141,11 @@ public final class LayerWriter {
     }
 
     /**
-     * Stores the part that is full.
+     * Stores the part that is full, and reads it back. So no log object or merged layer is deleted
+     * for a part that the store has only acknowledged.
      *
      * @throws DamagedObjectException if the store has other bytes under the part's name
+     * @throws MissingObjectException if it has none
      */
     public void flush() throws IOException {
         if (finished.isEmpty()) {
@@ -154,6 +158,22 @@ public final class LayerWriter {
                     next.part().hasCopy() ? List.of(first, first + Epoch.COPY) : List.of(first)) {
                 if (!epoch.store().create(each, next.bytes().unsafeArray())) {
                     throw new DamagedObjectException(each, "it exists with other bytes");
+                }
+                readBack(each, next.bytes().unsafeArray());
+            }
+        }
+    }
+
+    private void readBack(String object, byte[] written) throws IOException {
+        for (int reads = 1; ; reads++) {
+            try {
+                if (!Arrays.equals(epoch.store().read(object), written)) {
+                    throw new DamagedObjectException(object, "it is not as it was written");
+                }
+                return;
+            } catch (MissingObjectException | DamagedObjectException e) {
+                if (reads == Epoch.READS) {
+                    throw e;
                 }
             }
         }

@@ -98,7 +98,8 @@ class EpochsTest {
                         List.of(),
                         List.of(),
                         List.of(),
-                        0);
+                        0,
+                        ArchiveAssignment.NewBackups.NONE);
         for (int i = 0; i < 20; i++) {
             deposed.step(stale, archive.nowMicros, archive.nowNanos());
         }

@@ -22,6 +22,12 @@ final class FaultyStore implements ObjectStore {
     int wrongAnswers;
 
     Predicate<String> isAnsweredWrongly = _ -> true;
+
+    /** The store acknowledges these objects, and does not keep them. */
+    Predicate<String> isDropped = _ -> false;
+
+    Predicate<String> isUnlisted = _ -> false;
+    final List<String> wholeReads = new ArrayList<>();
     long requests;
     long createdBytes;
 
@@ -54,7 +60,7 @@ final class FaultyStore implements ObjectStore {
     public boolean create(String name, byte[] bytes) throws IOException {
         request();
         createdBytes += bytes.length;
-        boolean isCreated = objects.create(name, bytes);
+        boolean isCreated = isDropped.test(name) || objects.create(name, bytes);
         mayFail();
         return isCreated;
     }
@@ -62,6 +68,7 @@ final class FaultyStore implements ObjectStore {
     @Override
     public byte[] read(String name) throws IOException {
         requestRead(name);
+        wholeReads.add(name);
         return answer(name, objects.read(name));
     }
 
@@ -87,7 +94,9 @@ final class FaultyStore implements ObjectStore {
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
         request();
-        return objects.list(prefix, after, limit);
+        return objects.list(prefix, after, limit).stream()
+                .filter(each -> !isUnlisted.test(each.name()))
+                .toList();
     }
 
     @Override

@@ -58,6 +58,7 @@ final class TestArchive {
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
     List<TableId> demanded = List.of();
+    ArchiveAssignment.NewBackups newBackups = ArchiveAssignment.NewBackups.NONE;
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
     final List<Pin> pins = new ArrayList<>();
@@ -132,7 +133,8 @@ final class TestArchive {
                 acceptedLosses,
                 needs,
                 demanded,
-                confirmedMillis);
+                confirmedMillis,
+                newBackups);
     }
 
     /** The operator says that the clock is right. */
