@@ -183,21 +183,20 @@ class CopiesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCopyWhoseClockIsBehindChangesNoMoment(boolean backsUp) throws IOException {
+    void aCopyWhoseClockIsBehindChangesNoBackupAndFalsifiesNoMoment(boolean backsUp)
+            throws IOException {
         writeAndCopy(backsUp);
         first.pins.clear();
         first.jump(-60 * MINUTE);
         pass(1, MINUTE);
         first.upload(0, log.put(2, "of the copy"), log.mark());
-        pass(5, MINUTE);
-        assertKept();
-
-        // The archivist now believes that clock, and refuses the window's moments.
-        pass(3, 30 * MINUTE);
-        if (backsUp) {
-            assertKept();
-        } else {
-            assertGone();
+        for (long step : new long[] {MINUTE, 30 * MINUTE}) {
+            pass(3, step);
+            if (backsUp) {
+                assertKept();
+            } else {
+                assertGone();
+            }
         }
     }
 
