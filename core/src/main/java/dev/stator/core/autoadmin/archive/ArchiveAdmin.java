@@ -127,9 +127,8 @@ public final class ArchiveAdmin {
      * tenure has read the archive, what the last one has recorded stands.
      */
     public boolean hasMomentOf(TableId table) {
-        return status().isPresent()
-                ? restorable(table).isPresent()
-                : context.records().protectedTables().tables().contains(table);
+        return status().map(status -> control.orElseThrow().hasMomentOf(table, status))
+                .orElseGet(() -> context.records().protectedTables().tables().contains(table));
     }
 
     /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */

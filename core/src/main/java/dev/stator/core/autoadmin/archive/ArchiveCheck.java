@@ -201,7 +201,17 @@ final class ArchiveCheck {
                                     + cause);
             case null, default -> {}
         }
-        if ((!check.isComplete() || !check.error().isEmpty()) && mustBeWhole) {
+        // An epoch with some damage may still have the restore points of other tables.
+        boolean mayHaveMoments =
+                !(check.contents().orElse(null) instanceof EpochCheck.Missing)
+                        && context.records().epoch().earlier().stream()
+                                .anyMatch(earlier ->
+                                        order.id().equals(new EpochCheck.Id("", earlier.epoch()))
+                                                && !earlier.damage().isAccepted(TableId.NONE)
+                                                && !control.others()
+                                                        .history()
+                                                        .isShortStay(earlier));
+        if ((!check.isComplete() || !check.error().isEmpty()) && (mustBeWhole || mayHaveMoments)) {
             reasons.unknown.add(epoch + " is not read");
         }
     }

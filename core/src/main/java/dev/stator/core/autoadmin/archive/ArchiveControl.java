@@ -17,6 +17,7 @@ import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
+import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -100,6 +101,31 @@ final class ArchiveControl {
         return others.history().window(table, present, others.promisedMicros(table));
     }
 
+    /** Moments from before a table was filled do not count, nor those of an earlier period. */
+    boolean hasMomentOf(TableId id, ArchiveStatus status) {
+        long sinceMillis =
+                context.tables()
+                        .find(id)
+                        .map(record -> usefulSinceMillis(record.table()))
+                        .orElse(0L);
+        return restorable(id, status.windowOf(id))
+                .filter(window ->
+                        window.latestMicros() >= TimeUnit.MILLISECONDS.toMicros(sinceMillis))
+                .isPresent();
+    }
+
+    private long usefulSinceMillis(TableDescriptor table) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        boolean wasFilled =
+                !table.isBeingFilled()
+                        && table.completeSinceMillis() != table.identity().createdAtMillis();
+        return Math.max(
+                wasFilled ? context.pastMillis(table.completeSinceMillis()) : 0,
+                recovery == null || port.archivesAll()
+                        ? 0
+                        : context.pastMillis(recovery.sinceMillis()));
+    }
+
     ArchivedTables tables() {
         return tables;
     }
@@ -133,9 +159,7 @@ final class ArchiveControl {
         others.tick(confirmed, checkDemand);
         confirmed
                 .filter(_ -> !others.isReading(0))
-                .ifPresent(status ->
-                        protection.review(
-                                table -> restorable(table, status.windowOf(table)).isPresent()));
+                .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
         accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
         epoch.claim().ifPresent(this::assign);

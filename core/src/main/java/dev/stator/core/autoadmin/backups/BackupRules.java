@@ -137,8 +137,10 @@ final class BackupRules {
     }
 
     Optional<ApiError> refusalToDelete(Backup backup) {
-        // A system backup must not keep a full archive full for 35 days.
-        if (backup.type() == Backup.Type.SYSTEM && !backup.isGone() && !moments().isFull()) {
+        // A system backup must not keep a full archive full for 35 days, but a deletion may need
+        // it.
+        boolean mayGo = moments().isFull() && context.tables().find(backup.table().id()).isEmpty();
+        if (backup.type() == Backup.Type.SYSTEM && !backup.isGone() && !mayGo) {
             return Optional.of(
                     new ApiError.Validation(
                             "Invalid Request: User is not allowed to delete the system backup "

@@ -44,12 +44,13 @@ final class HeldDeletions {
         return all().filter(backup -> idOf(backup).equals(id)).findFirst();
     }
 
+    /** A released client gives up every loss of the other kinds for {@code accept-loss --all}. */
     Stream<Loss> listed() {
         return all().filter(backup ->
                         Math.abs(context.wallMillis() - backup.createdMillis()) >= QUIET_MILLIS)
                 .map(backup ->
                         new Loss(
-                                LossKind.BACKUP,
+                                LossKind.SHORT_BACKUP,
                                 idOf(backup),
                                 Optional.of(backup.table().accountId()),
                                 Optional.of(backup.table().name()),

@@ -155,7 +155,7 @@ public final class RecoveryAdmin {
                                 && archive.aheadOfClock(table.id()).isEmpty();
         archive.settleUntil(
                 table.id(),
-                settles ? isSettled : isRead,
+                () -> isRead.getAsBoolean() && (!settles || isSettled.getAsBoolean()),
                 deadlineNanos - context.nowNanos(),
                 () -> reply.accept(described(table)));
     }
@@ -172,7 +172,7 @@ public final class RecoveryAdmin {
                 times.earliestMillis(),
                 archive.knowsLatest(table.id())
                         ? times.latestMillis()
-                        : times.earliestMillis() - 1);
+                        : times.earliestMillis() - 1_000); // A client may send whole seconds.
     }
 
     private boolean isYoung(long sinceMillis) {

@@ -209,6 +209,17 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
+    void aCheckFailsWhileAnEpochWithAnAcceptedLossDoesNotAnswer() {
+        long first = begin();
+        moveTo("other", 0);
+        tell(first, new EpochCheck.Missing("the folder is gone"));
+        world.ask(accepting(losses().losses().getFirst().id()));
+        checks.put(new EpochCheck.Id("", first), new EpochCheck(Optional.empty(), "no answer", 0));
+
+        assertThat(checkArchive().unknown()).singleElement().asString().endsWith("is not read");
+    }
+
+    @Test
     void aCheckFailsWhileANodeHasAnotherPlaceOrKey() {
         begin();
         portOf(NODE_B).ownPlace = "former";

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.core.wire.Backup;
+import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
@@ -195,6 +196,24 @@ class SystemBackupTest extends BackupFixture {
         windows = List.of(new Window(source, 0, world.wallMillis() * MICROS, List.of()));
         assertThat(isKeptFor(5)).isFalse();
         assertThat(losses().losses()).isEmpty();
+    }
+
+    @Test
+    void theWindowOfAnEarlierPeriodIsNoCopyInTheDefaultArchive() {
+        nodes.values().forEach(node -> node.archivesAll = false);
+        changeLeader();
+        deleteBeforeItsBase(0);
+        nodes.values().forEach(node -> node.error = "connection refused");
+        assertThat(isKeptFor(60)).isTrue();
+        assertThat(losses().losses())
+                .singleElement()
+                .matches(loss -> loss.kind() == LossKind.SHORT_BACKUP);
+        isFull = true;
+        assertThat(refused(new AdminRequest.DeleteBackup(systemBackups().getFirst().key())))
+                .isInstanceOf(ApiError.Validation.class);
+
+        windows = List.of(new Window(source, 0, world.wallMillis() * MICROS, List.of()));
+        assertThat(isKeptFor(5)).isFalse();
     }
 
     @Test

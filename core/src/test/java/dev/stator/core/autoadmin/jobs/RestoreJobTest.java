@@ -346,7 +346,7 @@ class RestoreJobTest {
         world.run(4_000);
         assertThat(calls)
                 .map(world::answer)
-                .containsOnly(new AdminResponse.Recovery(1, enabledMillis, enabledMillis - 1));
+                .containsOnly(new AdminResponse.Recovery(1, enabledMillis, enabledMillis - 1_000));
 
         long waiting = world.begin(describe);
         world.run(2_000);

@@ -31,6 +31,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public List<JobOrder> orders = List.of();
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
+    public boolean archivesAll = true;
     public List<GroupId> wantedBases = List.of();
     public List<GroupId> basesUnderWay = List.of();
     public long demand;
@@ -59,7 +60,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
 
     @Override
     public boolean archivesAll() {
-        return true;
+        return archivesAll;
     }
 
     @Override
