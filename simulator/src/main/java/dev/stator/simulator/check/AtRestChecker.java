@@ -93,6 +93,11 @@ public final class AtRestChecker {
             if (first.isPresent() && !first.get().digest().equals(memDs.get().digest())) {
                 return Optional.of("the MemDS of " + node.name() + " knows something else");
             }
+            if (memDs.get().firstOutlines(memDs.get().tableCount()).stream()
+                    .anyMatch(TableDescriptor::isClosed)) {
+                return Optional.of(
+                        "the MemDS of " + node.name() + " knows a table that is being restored");
+            }
             first = memDs;
         }
         for (TableDescriptor table : first.map(AtRestChecker::tablesOf).orElse(List.of())) {
