@@ -140,6 +140,10 @@ final class Connection {
                     happened(RareEvent.TRANSACTION_CANCELED);
                     end(Tally.End.CANCELED, new End.Canceled(reasons));
                 }
+                // Auto-admin turns away a change that has waited too long for its turn.
+                case ApiError.Throttling _
+                        when mayBeRefused && ThrottlingErrors.reasonsOf(error).isEmpty() ->
+                        end(Tally.End.NOTHING_DONE, new End.NothingDone());
                 case ApiError.TransactionConflict _ -> {
                     happened(RareEvent.WRITE_MET_TRANSACTION);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());
