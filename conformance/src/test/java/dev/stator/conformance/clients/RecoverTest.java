@@ -184,6 +184,32 @@ class RecoverTest {
         }
     }
 
+    @Test
+    void aTableWhoseDeletionWaitsIsWrittenOut() throws Exception {
+        Path old = unpacked("format-8-1df0cc7d");
+        try (Stator stator = Stator.start(old);
+                DynamoDbClient client = stator.client()) {
+            Files.writeString(old.resolve("archive"), "no directory");
+            client.updateContinuousBackups(it ->
+                    it.tableName("released")
+                            .pointInTimeRecoverySpecification(
+                                    recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+            client.deleteTable(it -> it.tableName("released"));
+        }
+        try (Stator stator = Stator.start(root.resolve("new"));
+                DynamoDbClient client = stator.client()) {
+            var target =
+                    new TargetCluster(
+                            tools(), List.of("--endpoint=" + stator.endpoint()), List.of(), false);
+            recover(List.of(old), Optional.empty(), Optional.of(target));
+
+            assertThat(lines).anyMatch(line -> line.contains("/released: 40 items"));
+            assertThat(lines).anyMatch(line -> line.contains("it was being deleted, and is not"));
+            assertThat(root.toFile().list()).anyMatch(name -> name.startsWith("stator-recover"));
+            assertThat(client.listTables().tableNames()).isEmpty();
+        }
+    }
+
     private static VectorIndex byKind() {
         return VectorIndex.builder()
                 .indexName("near")

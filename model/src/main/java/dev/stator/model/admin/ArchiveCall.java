@@ -154,8 +154,8 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
             String detail) {
         /**
          * Begins the id of a system backup for which a deleted table keeps its items. It has the
-         * kind of a lost backup, so that earlier releases can show it and give it up. It is not
-         * counted as one.
+         * kind of a short backup, which earlier releases show, and leave out of {@code accept-loss
+         * --all}. It is not counted as one.
          */
         public static final String DELETION = "deletion-";
 

@@ -44,7 +44,7 @@ final class FoundTables implements TableSource {
             List<Piece> pieces = groups.piecesOf(table.id().value());
             if (LedgerRecord.isLedger(table)) {
                 ledger = pieces;
-            } else if (table.status() == TableStatus.DELETING
+            } else if ((table.status() == TableStatus.DELETING && !mayBeOnlyCopy(table, pieces))
                     || table.isClosed()
                     || table.isNewReplica()) {
                 String why =
@@ -72,6 +72,11 @@ final class FoundTables implements TableSource {
         }
         tables.sort(Comparator.comparing(FoundTable::toString));
         transactions = new OpenTransactions(tables, ledger, progress);
+    }
+
+    /** A deleted table keeps its items while the archive has none for its system backup. */
+    private static boolean mayBeOnlyCopy(TableDescriptor table, List<Piece> pieces) {
+        return table.settings().recovery() != null && !pieces.isEmpty();
     }
 
     private static void addIds(TableRecord record, Set<Long> ids) {

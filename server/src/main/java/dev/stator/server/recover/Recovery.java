@@ -2,6 +2,7 @@ package dev.stator.server.recover;
 
 import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.interchange.Shown;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.StartException;
@@ -167,13 +168,16 @@ public final class Recovery {
         if (plan.target().isEmpty()) {
             return write(table, found, folder);
         }
-        if (table.record().isEmpty()) {
+        boolean isDeleted =
+                table.record().filter(it -> it.status() == TableStatus.DELETING).isPresent();
+        if (table.record().isEmpty() || isDeleted) {
             keepsFiles = true;
             return write(table, found, folder)
                     .with(
                             new Finding(
                                     Kind.NOTE,
-                                    "it is not imported; its items are in "
+                                    (isDeleted ? "it was being deleted, and" : "it")
+                                            + " is not imported; its items are in "
                                             + folder.pathOf(table)));
         }
         TargetCluster target = plan.target().get();

@@ -264,7 +264,7 @@ final class Api {
                         .losses();
         List<Loss> losses =
                 listing.losses().stream()
-                        .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP && !loss.isDeletion())
+                        .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP)
                         .toList();
         if (losses.size() != listing.lostBackups() + listing.lostWindows()) {
             throw new BrokenPromise(Rule.LOSSES, "the counts differ from the list: " + listing);

@@ -319,19 +319,14 @@ public final class Health {
     }
 
     /**
-     * Takes lost backups and windows out of the verdict, with the findings that stay open for them,
-     * and the deletions that wait. No wait ends those.
+     * Takes lost backups and windows out of the verdict, with the findings that stay open for them.
+     * No wait ends those.
      *
      * @return the lines of these problems
      */
     public List<String> setLossesAside() {
         List<Problem> aside = new ArrayList<>();
-        for (Kind kind :
-                List.of(
-                        Kind.BACKUP_LOST,
-                        Kind.WINDOW_LOST,
-                        Kind.ARCHIVE_FINDING,
-                        Kind.DELETION_WAITS)) {
+        for (Kind kind : List.of(Kind.BACKUP_LOST, Kind.WINDOW_LOST, Kind.ARCHIVE_FINDING)) {
             if (kind != Kind.ARCHIVE_FINDING || !aside.isEmpty()) {
                 Optional.ofNullable(problems.remove(new Cause(kind, ""))).ifPresent(aside::add);
             }

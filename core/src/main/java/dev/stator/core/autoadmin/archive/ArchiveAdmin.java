@@ -128,7 +128,12 @@ public final class ArchiveAdmin {
      */
     public boolean hasMomentOf(TableId table) {
         return status().map(status -> control.orElseThrow().hasMomentOf(table, status))
-                .orElseGet(() -> context.records().protectedTables().tables().contains(table));
+                .orElseGet(() ->
+                        context.tables()
+                                .find(table)
+                                .map(TableRecord::table)
+                                .filter(context.records().protectedTables()::has)
+                                .isPresent());
     }
 
     /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */

@@ -44,6 +44,9 @@ final class ArchiveControl {
     /** The archivist needs marks from after a confirmation, so a repeated call is no new one. */
     private static final long CONFIRMED_MILLIS = TimeUnit.MINUTES.toMillis(4);
 
+    /** A wrong clock may show the time of a confirmation again, which must be forgotten by then. */
+    private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final AdminContext context;
     private final ArchivePort port;
     private final ArchivedTables tables;
@@ -61,6 +64,7 @@ final class ArchiveControl {
     private @Nullable ArchiveAssignment assigned;
     private long checkDemand;
     private long confirmedMillis;
+    private long confirmedNanos;
     private NewBackups newBackups = NewBackups.NONE;
     private boolean hasNews;
 
@@ -162,6 +166,9 @@ final class ArchiveControl {
                 .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
         accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
+        if (context.nowNanos() - confirmedNanos >= FORGOTTEN_NANOS) {
+            confirmedMillis = 0;
+        }
         epoch.claim().ifPresent(this::assign);
         ask();
     }
@@ -362,6 +369,7 @@ final class ArchiveControl {
         long ageMillis = context.wallMillis() - confirmedMillis;
         if (ageMillis < 0 || ageMillis >= CONFIRMED_MILLIS) {
             confirmedMillis = context.wallMillis();
+            confirmedNanos = context.nowNanos();
         }
         demands.wantAll();
     }

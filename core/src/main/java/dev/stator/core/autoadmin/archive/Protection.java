@@ -5,8 +5,11 @@ import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.ProtectedTables;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -25,9 +28,10 @@ final class Protection {
     private final AdminContext context;
 
     /**
-     * The tables with point-in-time recovery, and those that were removed since the last review.
+     * Since when each table has point-in-time recovery, also those that were removed since the last
+     * review.
      */
-    private final SortedSet<TableId> promised = new TreeSet<>();
+    private final SortedMap<TableId, Long> promised = new TreeMap<>();
 
     private long reviewedNanos;
     private boolean isWriting;
@@ -38,8 +42,9 @@ final class Protection {
     }
 
     void changed(TableRecord record) {
-        if (record.table().settings().recovery() != null) {
-            promised.add(record.id());
+        PointInTimeRecovery recovery = record.table().settings().recovery();
+        if (recovery != null) {
+            promised.put(record.id(), recovery.sinceMillis());
         } else {
             promised.remove(record.id());
         }
@@ -53,19 +58,22 @@ final class Protection {
             return;
         }
         reviewedNanos = context.nowNanos();
-        promised.removeIf(table -> context.tables().find(table).isEmpty());
+        promised.keySet().removeIf(table -> context.tables().find(table).isEmpty());
         SortedSet<TableId> tables =
-                promised.stream()
+                promised.keySet().stream()
                         .filter(hasMoment)
                         .limit(ProtectedTables.TABLES_MAX)
                         .collect(Collectors.toCollection(TreeSet::new));
-        if (!tables.equals(context.records().protectedTables().tables())) {
+        long sinceMillis =
+                tables.stream().map(promised::get).mapToLong(Long::longValue).max().orElse(0);
+        ProtectedTables recorded = context.records().protectedTables();
+        if (!tables.equals(recorded.tables()) || sinceMillis != recorded.sinceMillis()) {
             isWriting = true;
-            context.tasks().submit(() -> write(tables));
+            context.tasks().submit(() -> write(sinceMillis, tables));
         }
     }
 
-    private void write(SortedSet<TableId> tables) {
+    private void write(long sinceMillis, SortedSet<TableId> tables) {
         Runnable finished =
                 () -> {
                     isWriting = false;
@@ -75,7 +83,7 @@ final class Protection {
         context.records()
                 .replace(
                         before,
-                        new ProtectedTables(before.version() + 1, tables),
+                        new ProtectedTables(before.version() + 1, sinceMillis, tables),
                         commit -> {
                             if (commit == Commit.DONE) {
                                 finished.run();

@@ -7,6 +7,8 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -17,8 +19,9 @@ import java.util.TreeSet;
  * The system group holds them from feature level 11 on.
  *
  * @param version rises with every change; zero while there is no item
+ * @param sinceMillis the latest time at which one of them had got its point-in-time recovery
  */
-public record ProtectedTables(long version, SortedSet<TableId> tables) {
+public record ProtectedTables(long version, long sinceMillis, SortedSet<TableId> tables) {
     /** This bound keeps the record within one item. */
     public static final int TABLES_MAX = 100_000;
 
@@ -28,16 +31,26 @@ public record ProtectedTables(long version, SortedSet<TableId> tables) {
     /** Has a varint for each table: the distance of its id from the one before. */
     private static final String TABLES = "Tables";
 
+    private static final String SINCE = "Since";
+
     static final RecordFormat<ProtectedTables> FORMAT =
             new RecordFormat<>(
                     PlacementKey.of(KIND, NAME),
-                    new ProtectedTables(0, new TreeSet<>()),
+                    new ProtectedTables(0, 0, new TreeSet<>()),
                     ProtectedTables::decode,
                     ProtectedTables::encode,
                     record -> SystemItems.hasVersion(record.version()));
 
     public ProtectedTables {
         tables = Collections.unmodifiableSortedSet(new TreeSet<>(tables));
+    }
+
+    /** A table whose recovery was turned off and on since is another case than the listed one. */
+    public boolean has(TableDescriptor table) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        return tables.contains(table.id())
+                && recovery != null
+                && recovery.sinceMillis() <= sinceMillis;
     }
 
     private Item encode(String writeId) {
@@ -51,6 +64,7 @@ public record ProtectedTables(long version, SortedSet<TableId> tables) {
         item.put(SystemItems.PARTITION_KEY, KIND);
         item.put(SystemItems.SORT_KEY, NAME);
         item.put(TABLES, new AttributeValue.B(out.toBytes()));
+        item.put(SINCE, SystemItems.number(sinceMillis));
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
         item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
         return item.toItem();
@@ -66,6 +80,9 @@ public record ProtectedTables(long version, SortedSet<TableId> tables) {
                 tables.add(new TableId(last));
             }
         }
-        return new ProtectedTables(SystemItems.number(item, SystemItems.RECORD_VERSION), tables);
+        return new ProtectedTables(
+                SystemItems.number(item, SystemItems.RECORD_VERSION),
+                SystemItems.number(item, SINCE),
+                tables);
     }
 }

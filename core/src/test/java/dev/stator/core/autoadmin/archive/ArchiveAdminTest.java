@@ -30,6 +30,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.ControlCall.ConfirmClock;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
@@ -114,6 +115,19 @@ class ArchiveAdminTest {
 
         assertThat(ordersSent()).isZero();
         assertThat(listing(true).location()).isEmpty();
+    }
+
+    @Test
+    void aConfirmationOfTheClockIsForgottenWhateverTheClockShows() {
+        begin();
+        world.ask(new AdminRequest.ForwardedWrite(new ConfirmClock()));
+        world.run(1_000);
+        assertThat(assignment().confirmedMillis()).isPositive();
+
+        world.wallAheadMillis = -300_000;
+        world.run(300_000);
+
+        assertThat(assignment().confirmedMillis()).isZero();
     }
 
     @Test

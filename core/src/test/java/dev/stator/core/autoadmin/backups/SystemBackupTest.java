@@ -256,6 +256,20 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
+    void aNewLeaderThatCannotReadTheArchiveCountsNoEarlierPeriod() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        windows = List.of(new Window(source, 0, 1, List.of()));
+        world.run(3_000);
+        isStoreDown = true;
+        changeLeader();
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0));
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+
+        assertThat(isKeptFor(660)).isTrue();
+    }
+
+    @Test
     void theWaitForABaseEndsTenMinutesAfterTheQueueWasShortest() {
         deleteBeforeItsBase(2);
         assertThat(isKeptFor(60)).isTrue();

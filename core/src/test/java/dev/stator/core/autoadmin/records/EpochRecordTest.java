@@ -69,7 +69,8 @@ class EpochRecordTest {
     @Test
     void theProtectedTablesHaveTheirBytes() {
         ProtectedTables record =
-                new ProtectedTables(3, new TreeSet<>(List.of(new TableId(5), new TableId(305))));
+                new ProtectedTables(
+                        3, 1_800, new TreeSet<>(List.of(new TableId(5), new TableId(305))));
 
         Item item = ProtectedTables.FORMAT.encode().apply(record, "write");
 

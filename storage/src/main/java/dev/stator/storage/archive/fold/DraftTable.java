@@ -326,10 +326,6 @@ final class DraftTable {
         chains.forEach(each -> stamped(each.clock().highest.micros()));
     }
 
-    List<Clocks.Correction> corrections() {
-        return corrections;
-    }
-
     /** A backup has its writes whatever the clocks were, so a new gap does not take it. */
     void sparePinsIn(Gap gap) {
         if (pins.stream().anyMatch(pin -> gap.contains(pin) && !sparedPins.contains(pin))) {

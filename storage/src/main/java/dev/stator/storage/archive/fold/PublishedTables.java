@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -65,7 +66,11 @@ final class PublishedTables {
         long earliestMicros =
                 Math.min(head.publishedMicros(), head.retentionMicros())
                         - table.retention().periodMicros();
-        table.window(earliestMicros).ifPresent(windows::add);
+        // A system backup needs a moment, even if an outage has outlasted the table's period.
+        boolean isKept = table.retention().endedMicros() != 0 && !table.pins().isEmpty();
+        table.window(earliestMicros)
+                .or(() -> isKept ? table.window(0) : Optional.empty())
+                .ifPresent(windows::add);
         List<Gap> gaps = table.clocks().gaps();
         if (!gaps.isEmpty()) {
             clockGaps.put(table.id(), gaps);

@@ -7,6 +7,7 @@ import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.read.NotRestorableException;
@@ -147,6 +148,26 @@ class PinnedMomentsTest {
         assertThat(archive.itemsAt(log.table, first.micros())).isEqualTo(items);
         assertThatThrownBy(() -> archive.itemsAt(log.table, first.micros() + 1))
                 .isInstanceOf(NotRestorableException.class);
+    }
+
+    @Test
+    void aDeletedTableOffersItsLastMomentAlsoIfThatIsOlderThanItsPeriod() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.mark());
+        long lastMicros = archive.nowMicros;
+        archive.drain();
+
+        archive.nowMicros += 3 * DAY;
+        archive.tables.clear();
+        archive.pins.add(new Pin(log.table, archive.nowMicros));
+
+        assertThat(archive.drain().windowOf(log.table).map(Window::latestMicros))
+                .contains(lastMicros);
+        Pin pin = new Pin(log.table, lastMicros);
+        archive.pins.set(0, pin);
+        assertThat(archive.drain().moments().wholePins()).containsExactly(pin);
+        archive.drainAfter(2 * DAY);
+        assertThat(archive.drainAfter(2 * DAY).windowOf(log.table)).isEmpty();
+        assertThat(log.textsAt(lastMicros)).containsExactly("a");
     }
 
     @Test
