@@ -13,6 +13,8 @@
 
   <properties>
     <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+    <!-- Some tests run the same code for minutes. The second compiler pays if it takes only that. -->
+    <test.tuning>-XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m -Xms2g -Xmn1200m -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=4000 -XX:Tier4CompileThreshold=60000 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop</test.tuning>
     <jvm>${project.basedir}/../bin/java-when-idle</jvm>
     <skipTests>${computing.skip}</skipTests>
   </properties>
