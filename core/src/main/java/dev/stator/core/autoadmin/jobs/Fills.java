@@ -100,7 +100,7 @@ public abstract class Fills implements JobKind {
         return loading(job).flatMap(target -> obstacle(job, target));
     }
 
-    private Optional<TableRecord> loading(Job job) {
+    protected final Optional<TableRecord> loading(Job job) {
         return Optional.ofNullable(targets.get(job.id())).filter(Fills::isLoading);
     }
 

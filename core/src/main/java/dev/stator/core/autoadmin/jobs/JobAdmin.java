@@ -236,6 +236,10 @@ public final class JobAdmin {
         if (attempts.areUsedUp(job.id(), stored())) {
             return job.ended(Job.State.FAILED, Attempts.FAILURE, context.wallMillis());
         }
+        Optional<String> failure = kindOf(job).failure(job);
+        if (failure.isPresent()) {
+            return job.ended(Job.State.FAILED, failure.get(), context.wallMillis());
+        }
         return report(job)
                 .map(report ->
                         switch (report.state()) {

@@ -34,6 +34,11 @@ public interface JobKind {
     /** Returns why the job cannot be given to the worker. */
     Optional<String> obstacle(Job job);
 
+    /** Returns why the job must fail, whatever its worker reports. */
+    default Optional<String> failure(Job job) {
+        return Optional.empty();
+    }
+
     /** Returns what the job does at present, in words. */
     String activity(Job job);
 

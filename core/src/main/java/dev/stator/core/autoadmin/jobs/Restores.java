@@ -67,6 +67,14 @@ public final class Restores extends Fills {
     }
 
     @Override
+    public Optional<String> failure(Job job) {
+        return loading(job)
+                .map(Fills::restoreOf)
+                .filter(Restores::mayWait)
+                .flatMap(restore -> settling.failure(restore.source(), restore.atMicros()));
+    }
+
+    @Override
     public void tick() {
         settling.tick(
                 targets().stream()

@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin.jobs;
 
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableId;
 import java.util.List;
@@ -58,6 +59,19 @@ public final class Settling {
                         outage().orElse(
                                         "the archive has not reached that point in time yet"
                                                 + archive.causeOfLoss(source, atMicros)))
+                : Optional.empty();
+    }
+
+    /**
+     * A moment that was accepted while the clocks were ahead would come only with its true time.
+     */
+    public Optional<String> failure(TableId source, long atMicros) {
+        long aheadMicros = atMicros - TimeUnit.MILLISECONDS.toMicros(context.wallMillis());
+        return aheadMicros > Dating.SHORT_JUMP_MICROS
+                        && archive.locate(source, atMicros).isPresent()
+                        && !hasReached(source, atMicros)
+                ? Optional.of(
+                        "its point in time lies in the future, so a wall clock was ahead or is behind")
                 : Optional.empty();
     }
 

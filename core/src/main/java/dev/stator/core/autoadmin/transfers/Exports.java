@@ -101,6 +101,12 @@ final class Exports implements JobKind {
     }
 
     @Override
+    public Optional<String> failure(Job job) {
+        return history.running(job.id())
+                .flatMap(export -> settling.failure(export.table().id(), export.atMicros()));
+    }
+
+    @Override
     public String activity(Job job) {
         return job.progress().files().files() + " files written";
     }

@@ -240,6 +240,24 @@ class RestoreJobTest {
     }
 
     @Test
+    void aRestoreFailsOnceTheArchiveHasGivenUpItsMomentInTheFuture() {
+        world.wallAheadMillis = TimeUnit.HOURS.toMillis(10);
+        world.run(1_000);
+        settleUpTo(world.wallMillis());
+        world.ask(restore(TARGET, world.wallMillis() - 100));
+        world.wallAheadMillis = 0;
+        world.run(1_000);
+        assertThat(job().state()).isEqualTo(Job.State.RUNNING);
+
+        settleUpTo(world.wallMillis());
+        world.run(6_000);
+
+        assertThat(job().state()).isEqualTo(Job.State.FAILED);
+        assertThat(job().detail()).contains("lies in the future");
+        assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
+    }
+
+    @Test
     void aCancelledRestoreNeverOpensAndAnOpenedOneCannotBeCancelled() {
         world.isBackfilled = false;
         begin();
