@@ -197,6 +197,31 @@ class WrongClocksTest {
     }
 
     @Test
+    void aGroupWithoutWritesTellsOfAJumpInItsMark() throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.jump(HOUR);
+        Dating dating =
+                new Dating(archive.nowMicros, Doubt.between(before + SECOND, archive.nowMicros));
+        fold(new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + 2 * SECOND);
+    }
+
+    @Test
+    void anOldConfirmationDoesNotCoverALaterStepBack() {
+        fold(log.put(1, "a"));
+        archive.confirmClock();
+        archive.nowMicros += 2 * HOUR;
+        fold();
+        archive.jump(-HOUR);
+        fold();
+        archive.nowMicros += SECOND;
+
+        assertRefused(fold());
+    }
+
+    @Test
     void marksThatOvertakeAnEntryDoNotShortenItsDoubt() {
         fold(log.put(1, "a"));
         long jumped = archive.nowMicros + SECOND;
