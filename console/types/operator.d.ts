@@ -560,10 +560,6 @@ interface LossListing extends Losses {
   Complete: boolean;
 }
 
-interface ClockConfirmed {
-  Time: string;
-}
-
 interface ArchiveChecked {
   Problems: Array<string>;
   Unknown: Array<string>;
@@ -611,7 +607,6 @@ interface OperatorCallAnswers {
   VerifyReplication: Verification;
   ListLosses: LossListing;
   AcceptLoss: LossListing;
-  ConfirmClock: ClockConfirmed;
   CheckArchive: ArchiveChecked;
   ListRemarks: Remarks;
   ListEvents: Events;

@@ -132,8 +132,7 @@ final class ArchivedHistory {
     /** The operator's step after all clocks were ahead. It must do no harm after other faults. */
     private void confirmClock() {
         if (!isOver && hasAClockJumped()) {
-            var request =
-                    new OperatorRequest(Operation.CONFIRM_CLOCK, new ControlCall.ConfirmClock());
+            var request = new OperatorRequest(Operation.ACCEPT_LOSS, ControlCall.AcceptLoss.FUTURE);
             var _ =
                     cluster.nodes().stream()
                             .anyMatch(node ->

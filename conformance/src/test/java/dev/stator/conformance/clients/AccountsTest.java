@@ -311,7 +311,7 @@ class AccountsTest {
                     PauseReplication | {"Paused":true}             | This cluster has no link
                     AcceptLoss     | {"Id":"x"}                    | is not lost
                     AcceptLoss     | {"Id":""}                     | Id must name a loss
-                    ConfirmClock   | {}                            | "Time":
+                    AcceptLoss     | {"Id":"future-restore-points"} | "LostBackups":0
                     CheckArchive   | {"Place":"/x","Run":1}        | and not in /x
                     ListLosses     | {}                            | "LostBackups":0
                     ListLosses     | {"Limit":-1}                  | is negative or out of range

@@ -228,7 +228,7 @@ final class Tenure {
             case ForwardedCall.AboutJobs about -> jobs.answer(about, reply);
             case JobCall.RestoreArchivedTable restore -> recovery.answer(restore, reply);
             case ArchiveCall.DescribeArchive describe -> archive.describe(describe, reply);
-            case ControlCall.ConfirmClock confirm -> archive.confirmClock(confirm, reply);
+
             case ControlCall.CheckArchive check -> archive.check(check, reply);
             case ControlCall.ListEvents _ -> context.answerAsLeader(context.journal()::list, reply);
             case ControlCall.ListRemarks list -> tables.answer(list, reply);

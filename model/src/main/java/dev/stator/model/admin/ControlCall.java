@@ -31,7 +31,12 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
 
     /** Gives up a lost backup or window for good. Its answer counts the losses that remain. */
     @Tag(value = 2, since = 10)
-    record AcceptLoss(String id) implements AboutBackups<LossListing> {}
+    record AcceptLoss(String id) implements AboutBackups<LossListing> {
+        /**
+         * Says that the clocks are right now, so that the archive gives up the later times it has.
+         */
+        public static final AcceptLoss FUTURE = new AcceptLoss("future-restore-points");
+    }
 
     /**
      * @param complete false while the archive has not been read, so that more windows may be lost
@@ -41,16 +46,6 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
         public static final LossListing NONE =
                 new LossListing(new Losses(0, 0, 0, List.of()), true);
     }
-
-    /** Says that the clocks are right now, so that the archive gives up the later times it has. */
-    @Tag(value = 190, since = 11)
-    record ConfirmClock() implements ControlCall<ClockConfirmed> {}
-
-    /**
-     * @param time the cluster's
-     */
-    @Tag(value = 190, since = 11)
-    record ClockConfirmed(Instant time) implements Answer {}
 
     /**
      * Asks whether one place has all that the cluster needs of its archive.

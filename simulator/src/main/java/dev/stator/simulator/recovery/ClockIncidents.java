@@ -6,7 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall.LossKind;
-import dev.stator.model.admin.ControlCall.ConfirmClock;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
@@ -210,8 +210,7 @@ final class ClockIncidents {
                     () -> {
                         if (isNeeded) {
                             api.send(
-                                    new OperatorRequest(
-                                            Operation.CONFIRM_CLOCK, new ConfirmClock()),
+                                    new OperatorRequest(Operation.ACCEPT_LOSS, AcceptLoss.FUTURE),
                                     _ -> {});
                             confirmAfter(Duration.ofSeconds(2));
                         }

@@ -3,10 +3,11 @@ package dev.stator.tools.cli;
 import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.ArchiveState;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
-import dev.stator.model.admin.ControlCall.ClockConfirmed;
-import dev.stator.model.admin.ControlCall.ConfirmClock;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.AdminClient.Answered;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
+import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.cli.Question.Terminal;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ final class ConfirmClockQuestion extends Question {
                 "confirm-clock",
                 "Lets backups and restore points resume after the clocks were ahead.",
                 "Run it only when the clocks of the nodes are right. The archive then gives up its restore points that lie in the future. Unless they have jumped ahead and were corrected before the skipped time had passed, it also gives up the hour before, or the whole recovery window if they were ahead by over 15 minutes. Backups stay.",
-                "The command changes nothing while the archive is not ahead of the clocks. It waits up to 10 minutes for new restore points, and needs feature level 11.");
+                "The command changes nothing while the archive is not ahead of the clocks. It waits up to 10 minutes for new restore points, and needs feature level 10.");
         exitCodes(
                 "No recovery window is held up by a wrong clock.",
                 "One still is, or the command failed.");
@@ -36,23 +37,34 @@ final class ConfirmClockQuestion extends Question {
     @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
-        Answered<ClockConfirmed> told = client.call(new ConfirmClock());
-        for (int step = 1; ; step++) {
-            if (!isHeldUp(client.call(new DescribeArchive(false)).answer())) {
-                return print(
-                        told,
-                        asJson,
-                        now ->
-                                "the clock is confirmed at %s, and no recovery window is held up"
-                                        .formatted(now.time()));
+        String refusal = "";
+        for (int step = 0; ; step++) {
+            if (step % STEPS_PER_CALL == 0) {
+                refusal = confirm(client);
+            }
+            Answered<Archive> told = client.call(new DescribeArchive(false));
+            if (!isHeldUp(told.answer())) {
+                return print(told, asJson, _ -> "no recovery window is held up by a wrong clock");
             }
             if (System.nanoTime() - beganNanos >= WAIT_NANOS) {
                 throw new IOException(
-                        "recovery windows are still held up at %s by the cluster's time; check the clocks and 'stator admin archive'"
-                                .formatted(told.answer().time()));
+                        "recovery windows are still held up%s; check the clocks and 'stator admin archive'"
+                                .formatted(refusal));
             }
             Thread.sleep(STEP_MILLIS);
-            told = step % STEPS_PER_CALL == 0 ? client.call(new ConfirmClock()) : told;
+        }
+    }
+
+    /** Returns why it was not taken, or nothing. An earlier release ends most gaps by itself. */
+    private static String confirm(AdminClient client) throws IOException, InterruptedException {
+        try {
+            client.call(AcceptLoss.FUTURE);
+            return "";
+        } catch (RefusedCallException e) {
+            if (e instanceof UnsupportedCallException || !e.is("ValidationException")) {
+                throw e;
+            }
+            return ", and the node that maintains the archive runs an earlier release";
         }
     }
 

@@ -404,19 +404,8 @@ public final class ArchiveAdmin {
     }
 
     /** The archivist acts on it with the next marks. A new tenure must be told again. */
-    public void confirmClock(ControlCall.ConfirmClock call, Consumer<AdminResponse> reply) {
-        context.answerAsLeader(
-                () -> {
-                    if (context.records().level() < FeatureLevel.AGREED_TIME) {
-                        return FeatureLevel.answerOfOlder(call);
-                    }
-                    control.ifPresent(ArchiveControl::confirmClock);
-                    return AdminResponse.Answered.to(
-                            call,
-                            new ControlCall.ClockConfirmed(
-                                    Instant.ofEpochMilli(context.wallMillis())));
-                },
-                reply);
+    public void confirmClock() {
+        control.ifPresent(ArchiveControl::confirmClock);
     }
 
     public void told(NodeId node, ArchiveSettingsTold told) {

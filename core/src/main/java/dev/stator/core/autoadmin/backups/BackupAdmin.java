@@ -195,6 +195,9 @@ public final class BackupAdmin {
                                     "Id must name a loss that 'stator admin accept-loss' lists")));
         } else if (!losses.areRecorded()) {
             context.answerAsLeader(() -> FeatureLevel.answerOfOlder(call), reply);
+        } else if (call.equals(ControlCall.AcceptLoss.FUTURE)) {
+            archive.confirmClock();
+            context.answerAsLeader(() -> AdminResponse.Answered.to(call, losses.list(0)), reply);
         } else if (table.isPresent()) {
             losses.acceptWindow(table.get(), reply);
         } else {

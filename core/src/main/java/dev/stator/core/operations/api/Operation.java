@@ -241,7 +241,7 @@ public enum Operation {
     DESCRIBE_ARCHIVE("DescribeArchive", OPERATORS, stator("DescribeArchive"), READ, NONE),
     CHECK_ARCHIVE("CheckArchive", OPERATORS, stator("CheckArchive"), READ, NONE),
     LIST_LOSSES("ListLosses", OPERATORS, stator("ListLosses"), READ, NONE),
-    CONFIRM_CLOCK("ConfirmClock", OPERATORS, stator("ConfirmClock"), WRITE, NONE),
+
     ACCEPT_LOSS("AcceptLoss", OPERATORS, stator("AcceptLoss"), WRITE, NONE),
     DRAIN_NODE("DrainNode", OPERATORS, stator("DrainNode"), WRITE, NONE),
     REMOVE_NODE("RemoveNode", OPERATORS, stator("RemoveNode"), WRITE, NONE),

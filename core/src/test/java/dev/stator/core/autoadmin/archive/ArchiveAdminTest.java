@@ -30,7 +30,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
-import dev.stator.model.admin.ControlCall.ConfirmClock;
+import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
@@ -119,8 +119,9 @@ class ArchiveAdminTest {
 
     @Test
     void aConfirmationOfTheClockIsForgottenWhateverTheClockShows() {
+        world.offeredLevel = FeatureLevel.LOSSES;
         begin();
-        world.ask(new AdminRequest.ForwardedWrite(new ConfirmClock()));
+        world.ask(new AdminRequest.ForwardedWrite(AcceptLoss.FUTURE));
         world.run(1_000);
         assertThat(assignment().confirmedMillis()).isPositive();
 
