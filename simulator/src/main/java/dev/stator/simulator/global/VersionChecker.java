@@ -197,6 +197,13 @@ final class VersionChecker {
             reached.merge(
                     row.key(), row.version(), (one, other) -> other.isAbove(one) ? other : one);
             if (!known.add(row) || expiries.contains(row)) {
+                // A former replica of this region may have made the same version, and told nobody.
+                if (row.version().region().equals(region)
+                        && before != null
+                        && row.version().isAbove(before.version())
+                        && !row.equals(expiryOf(before))) {
+                    made.add(row);
+                }
                 return;
             }
             if (row.item().filter(item -> item.get(ItemForm.COUNT) != null).isPresent()) {
