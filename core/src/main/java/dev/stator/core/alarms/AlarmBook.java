@@ -33,13 +33,16 @@ public final class AlarmBook {
     private record Key(AlarmKind kind, String subject) {}
 
     private static final class Entry {
+        private final long sinceWallMillis;
         private final long sinceMillis;
         private String message = "";
+        private long seenWallMillis;
         private long seenMillis;
         private boolean fires;
         private long announcedMillis;
 
-        Entry(long sinceMillis) {
+        Entry(long sinceWallMillis, long sinceMillis) {
+            this.sinceWallMillis = sinceWallMillis;
             this.sinceMillis = sinceMillis;
         }
     }
@@ -47,15 +50,21 @@ public final class AlarmBook {
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
     private final Deque<Alarm> ended = new ArrayDeque<>();
 
-    /** Takes all conditions that hold now. Returns the alarms that are to be announced. */
-    public List<Alarm> update(List<Condition> conditions, long nowMillis) {
+    /**
+     * Takes all conditions that hold now. Returns the alarms that are to be announced.
+     *
+     * @param wallMillis dates the alarms, and decides nothing
+     * @param nowMillis the reading of a monotonic clock
+     */
+    public List<Alarm> update(List<Condition> conditions, long wallMillis, long nowMillis) {
         for (Condition condition : bounded(conditions)) {
             Entry entry =
                     entries.computeIfAbsent(
                             new Key(condition.kind(), condition.subject()),
-                            _ -> new Entry(nowMillis));
+                            _ -> new Entry(wallMillis, nowMillis));
             entry.message = condition.message();
             entry.seenMillis = nowMillis;
+            entry.seenWallMillis = wallMillis;
         }
         List<Alarm> announced = new ArrayList<>();
         for (Map.Entry<Key, Entry> each : new LinkedHashMap<>(entries).entrySet()) {
@@ -69,9 +78,9 @@ public final class AlarmBook {
                 }
             } else if (!entry.fires) {
                 entries.remove(key);
-            } else if (Math.abs(nowMillis - entry.seenMillis) >= CALM_MILLIS) {
+            } else if (nowMillis - entry.seenMillis >= CALM_MILLIS) {
                 entries.remove(key);
-                announced.add(end(alarm(key, entry), entry.seenMillis));
+                announced.add(end(alarm(key, entry), entry.seenWallMillis));
             }
         }
         return announced;
@@ -117,7 +126,7 @@ public final class AlarmBook {
                 key.kind.severity(),
                 key.subject,
                 entry.message,
-                entry.sinceMillis,
+                entry.sinceWallMillis,
                 0);
     }
 

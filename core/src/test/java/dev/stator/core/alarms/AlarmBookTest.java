@@ -17,7 +17,7 @@ class AlarmBookTest {
         for (long second = 1; second < 200; second++) {
             List<Condition> conditions =
                     holds.test(second) ? List.of(new Condition(kind, "x", "bad")) : List.of();
-            for (Alarm alarm : book.update(conditions, second * 1_000)) {
+            for (Alarm alarm : book.update(conditions, second * 1_000, second * 1_000)) {
                 all.add(second + (alarm.fires() ? " fires" : " ended"));
             }
         }
@@ -46,6 +46,15 @@ class AlarmBookTest {
     }
 
     @Test
+    void aJumpOfTheWallClockNeitherDelaysNorHastensAnAlarm() {
+        List<Condition> unheard = List.of(new Condition(AlarmKind.NODE_UNHEARD, "x", "bad"));
+
+        assertThat(book.update(unheard, 5_000_000, 1_000)).isEmpty();
+        assertThat(book.update(unheard, 9_000_000, 2_000)).isEmpty();
+        assertThat(book.update(unheard, 31_000, 31_000)).hasSize(1);
+    }
+
+    @Test
     void alarmsOfAKindAndEndedOnesAreBounded() {
         for (int round = 1; round <= 9; round++) {
             String prefix = round + "-";
@@ -53,6 +62,7 @@ class AlarmBookTest {
                     IntStream.range(0, 50)
                             .mapToObj(i -> new Condition(AlarmKind.DISK_FULL, prefix + i, "bad"))
                             .toList(),
+                    0,
                     round * AlarmBook.CALM_MILLIS);
         }
         assertThat(book.all())

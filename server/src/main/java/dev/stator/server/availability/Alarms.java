@@ -79,14 +79,14 @@ public final class Alarms {
         try {
             while (!thread.isInterrupted()) {
                 Thread.sleep(LOOK_EVERY_MILLIS);
-                look(System.currentTimeMillis());
+                look(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    void look(long nowMillis) {
+    void look(long nowMillis, long monotonicMillis) {
         List<Condition> conditions = new ArrayList<>();
         for (Supplier<List<Condition>> source : sources) {
             try {
@@ -104,7 +104,7 @@ public final class Alarms {
         }
         conditions.addAll(burning(conditions, TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
         if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
-            List<Alarm> announced = book.update(conditions, nowMillis);
+            List<Alarm> announced = book.update(conditions, nowMillis, monotonicMillis);
             all = book.all();
             announced.forEach(Alarms::log);
         }

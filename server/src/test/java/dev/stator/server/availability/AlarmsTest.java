@@ -27,7 +27,7 @@ class AlarmsTest {
         for (int i = 0; i < seconds; i++) {
             measures.report(Subject.SERVICE, Access.WRITE, 100, failedEach, 1);
             millis += 1_000;
-            alarms.look(millis);
+            alarms.look(millis, millis);
         }
     }
 

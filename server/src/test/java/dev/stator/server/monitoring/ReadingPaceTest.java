@@ -29,7 +29,7 @@ class ReadingPaceTest {
                 found = lacksLeader.test(second) ? List.of(NO_LEADER) : List.of();
                 pace.read(replicas, found);
             }
-            if (!book.update(found, second * 1_000L).isEmpty()) {
+            if (!book.update(found, 0, second * 1_000L).isEmpty()) {
                 announcements.add(second);
             }
         }

@@ -44,7 +44,8 @@ class CredentialComparisonTest {
     private List<String> run(int seconds, String... digests) {
         for (long end = second + seconds; second < end; second++) {
             long nanos = TimeUnit.SECONDS.toNanos(second);
-            alarmsOfFirst.update(routers.getFirst().look(digests[0], NODES, nanos), second * 1_000);
+            alarmsOfFirst.update(
+                    routers.getFirst().look(digests[0], NODES, nanos), 0, second * 1_000);
             for (int i = 1; i < digests.length; i++) {
                 routers.get(i).look(digests[i], NODES, nanos);
             }
