@@ -7,7 +7,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,7 +31,7 @@ final class Protection {
      * Since when each table has point-in-time recovery, also those that were removed since the last
      * review.
      */
-    private final SortedMap<TableId, Long> promised = new TreeMap<>();
+    private final NavigableMap<TableId, Long> promised = new TreeMap<>();
 
     private long reviewedNanos;
     private boolean isWriting;
