@@ -124,16 +124,15 @@ public final class ArchiveAdmin {
 
     /**
      * Returns whether the archive has any moment of a table with point-in-time recovery. Until this
-     * tenure has read the archive, what the last one has recorded stands.
+     * tenure has read the archive, what the last one has recorded of the same place stands. None
+     * counts while a check that an outage has held up may still find a loss.
      */
     public boolean hasMomentOf(TableId table) {
-        return status().map(status -> control.orElseThrow().hasMomentOf(table, status))
-                .orElseGet(() ->
-                        context.tables()
-                                .find(table)
-                                .map(TableRecord::table)
-                                .filter(context.records().protectedTables()::has)
-                                .isPresent());
+        return control.filter(present -> present.hasMomentOf(table)).isPresent();
+    }
+
+    public boolean isCheckHeldUp() {
+        return control.filter(ArchiveControl::isCheckHeldUp).isPresent();
     }
 
     /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */

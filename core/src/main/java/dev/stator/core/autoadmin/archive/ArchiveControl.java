@@ -68,6 +68,9 @@ final class ArchiveControl {
     private NewBackups newBackups = NewBackups.NONE;
     private boolean hasNews;
 
+    /** Whether the check that is under way has met an outage, so that it could record no loss. */
+    private boolean isCheckHeldUp;
+
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
         this.context = context;
         this.port = port;
@@ -105,8 +108,25 @@ final class ArchiveControl {
         return others.history().window(table, present, others.promisedMicros(table));
     }
 
+    /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasMomentOf}. */
+    boolean hasMomentOf(TableId id) {
+        if (isCheckHeldUp) {
+            return false;
+        }
+        Optional<ArchiveStatus> status = confirmed();
+        if (status.isPresent()) {
+            return hasMomentOf(id, status.get());
+        }
+        return epoch.record().seen().place().equals(port.places().getFirst())
+                && context.tables()
+                        .find(id)
+                        .map(TableRecord::table)
+                        .filter(context.records().protectedTables()::has)
+                        .isPresent();
+    }
+
     /** Moments from before a table was filled do not count, nor those of an earlier period. */
-    boolean hasMomentOf(TableId id, ArchiveStatus status) {
+    private boolean hasMomentOf(TableId id, ArchiveStatus status) {
         long sinceMillis =
                 context.tables()
                         .find(id)
@@ -166,6 +186,7 @@ final class ArchiveControl {
                 .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
         accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
+        isCheckHeldUp = isChecking() && (isCheckHeldUp || outage().isPresent());
         if (context.nowNanos() - confirmedNanos >= FORGOTTEN_NANOS) {
             confirmedMillis = 0;
         }
@@ -385,6 +406,10 @@ final class ArchiveControl {
         return checkDemand != 0
                 && ((epoch.record().exists() && served != checkDemand)
                         || others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+    }
+
+    boolean isCheckHeldUp() {
+        return isCheckHeldUp;
     }
 
     /** Returns whether the records of the epoch and of the backups are read. */

@@ -74,6 +74,9 @@ final class HeldDeletions {
         if (status == null) {
             return "the archive is not open yet";
         }
+        if (archive.isCheckHeldUp()) {
+            return "the check of the archive's objects has not ended yet";
+        }
         return status.moments().givenUp().contains(backup.table().id())
                 ? BackupRules.FULL
                 : "its full copy is not complete yet";

@@ -11,12 +11,14 @@ import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.core.wire.Backup;
+import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -267,6 +269,35 @@ class SystemBackupTest extends BackupFixture {
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
 
         assertThat(isKeptFor(660)).isTrue();
+    }
+
+    @Test
+    void whatIsKnownOfAFormerPlaceIsNoCopy() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        windows = List.of(new Window(source, 0, 1, List.of()));
+        world.run(3_000);
+        isStoreDown = true;
+        nodes.values().forEach(node -> node.location = "elsewhere");
+        changeLeader();
+        nodes.values().forEach(node -> node.error = "connection refused");
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+
+        assertThat(isKeptFor(60)).isTrue();
+    }
+
+    @Test
+    void aDeletionWaitsForACheckThatAnOutageHasHeldUp() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        windows = List.of(new Window(source, 0, world.wallMillis() * MICROS, List.of()));
+        leader().error = "the store is full";
+        world.ask(new ForwardedRead(new DescribeArchive(true)));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        assertThat(isKeptFor(40)).isTrue();
+
+        leader().error = "";
+        assertThat(isKeptFor(5)).isTrue();
+        leader().checked = Objects.requireNonNull(leader().assignment).checkDemand();
+        assertThat(isKeptFor(5)).isFalse();
     }
 
     @Test

@@ -31,6 +31,8 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public List<JobOrder> orders = List.of();
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
+    public String location = "scripted";
+    public long checked;
     public boolean archivesAll = true;
     public List<GroupId> wantedBases = List.of();
     public List<GroupId> basesUnderWay = List.of();
@@ -75,7 +77,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
 
     @Override
     public String location() {
-        return "scripted";
+        return location;
     }
 
     @Override
@@ -122,7 +124,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                         .toList(),
                                 List.of(),
                                 wantedBases,
-                                ArchiveStatus.Check.NONE,
+                                new ArchiveStatus.Check(0, checked),
                                 moments.get()));
     }
 
