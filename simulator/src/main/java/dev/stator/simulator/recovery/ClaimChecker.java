@@ -3,6 +3,7 @@ package dev.stator.simulator.recovery;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.BrokenPromise.Rule;
@@ -185,7 +186,12 @@ final class ClaimChecker {
     void check(Moment moment) {
         boolean isClaimed = isInWindow(moment, api.archive());
         Optional<String> failure = restores.failureOf(moment);
-        if (isClaimed && !site.hasBoundTaken(moment)) {
+        // A leader may tell of its clock's jump only after the moment was offered.
+        boolean isTakenBack =
+                failure.filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK)).isPresent()
+                        && isClaimed
+                        && !isInWindow(moment, api.archive());
+        if (isClaimed && !isTakenBack && !site.hasBoundTaken(moment)) {
             demand(moment + " is in its window", failure);
         }
     }

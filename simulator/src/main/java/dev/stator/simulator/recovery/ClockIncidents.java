@@ -1,5 +1,6 @@
 package dev.stator.simulator.recovery;
 
+import dev.stator.core.clock.ClockComparison;
 import dev.stator.core.format.Dating;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.Operation;
@@ -39,11 +40,17 @@ final class ClockIncidents {
     /** A gap begins at the last watermark, which is no older than this. */
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
+    /** Each node keeps the time of the others until it has heard that they have jumped too. */
+    private static final long NOTICED_MILLIS = 2 * ClockComparison.SEND_EVERY_MILLIS;
+
     private final Site site;
     private final Api api;
     private final SplittableRandom random;
     private final ClaimChecker claims;
     private final Restores restores;
+
+    /** That loses an epoch. Its loss shows only where a later epoch has a gap. */
+    private boolean hasMovedWhileBehind;
 
     ClockIncidents(Site site) {
         this.site = site;
@@ -139,7 +146,7 @@ final class ClockIncidents {
         // A new table or epoch has no earlier time that the slow clocks could contradict.
         List<Table> tables = site.promises.tables;
         (keepsPlace ? List.of(tables.getLast()) : tables)
-                .forEach(table -> table.writes().excuse(0, api.nowMillis()));
+                .forEach(table -> table.writes().excuse(0, api.nowMillis() + NOTICED_MILLIS));
         if (stops) {
             site.restart(random.nextInt(3) == 0 ? right.at(site.newName("place")) : right);
         }
@@ -152,6 +159,7 @@ final class ClockIncidents {
                                             : SET_BACK_MAX)
                                     .toMillis());
         } else {
+            hasMovedWhileBehind |= !keepsPlace;
             site.promises.moments.clear();
             api.losses().stream()
                     .filter(loss -> loss.kind() == LossKind.WINDOW)
@@ -235,5 +243,12 @@ final class ClockIncidents {
                         && restores.failureOf(moment)
                                 .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
                                 .isPresent());
+        if (hasMovedWhileBehind) {
+            api.losses().stream()
+                    .filter(loss ->
+                            loss.kind() == LossKind.WINDOW
+                                    && loss.detail().endsWith(ArchivedMoments.WRONG_CLOCK))
+                    .forEach(site::accept);
+        }
     }
 }
