@@ -6,14 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** Checks once the epochs that an {@link Inventory} needs beside its own. One thread uses it. */
 public final class OtherFolders implements AutoCloseable {
+    /** The result is final, so a store that fails quickly gets so many more attempts. */
+    private static final int RETRIES_MAX = 10;
+
+    private static final long RETRY_MICROS_MAX = TimeUnit.SECONDS.toMicros(30);
+
     private final SequencedMap<EpochCheck.Id, EpochChecker> waiting = new LinkedHashMap<>();
     private final Map<EpochCheck.Id, EpochCheck> results = new LinkedHashMap<>();
+    private final LongSupplier clock;
+    private int retries;
+    private long failedMicros;
 
     /**
      * @param cluster the one whose archive the inventory lists
@@ -25,6 +34,7 @@ public final class OtherFolders implements AutoCloseable {
             String cluster,
             long memoryBytes,
             LongSupplier clock) {
+        this.clock = clock;
         EpochChecker.Setup setup = new EpochChecker.Setup(places, cluster, memoryBytes, clock);
         orders.forEach(order -> waiting.put(order.id(), new EpochChecker(setup, order, 0)));
     }
@@ -39,11 +49,23 @@ public final class OtherFolders implements AutoCloseable {
         if (!waiting.isEmpty()) {
             EpochChecker checker = waiting.firstEntry().getValue();
             checker.step();
-            if (checker.result().isComplete() || !checker.result().error().isEmpty()) {
+            if (checker.result().isComplete()
+                    || (!checker.result().error().isEmpty()
+                            && !checker.isReading()
+                            && !mayRetry())) {
+                retries = 0;
                 results.put(waiting.pollFirstEntry().getKey(), checker.result());
             }
         }
         return !waiting.isEmpty();
+    }
+
+    private boolean mayRetry() {
+        if (retries == 0) {
+            failedMicros = clock.getAsLong();
+        }
+        return ++retries <= RETRIES_MAX
+                && Math.abs(clock.getAsLong() - failedMicros) < RETRY_MICROS_MAX;
     }
 
     public String progress() {

@@ -13,6 +13,7 @@ import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.old.OldArchives;
 import dev.stator.storage.archive.old.OldSource;
+import dev.stator.storage.archive.old.OtherFolders;
 import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
 import java.util.HashSet;
@@ -102,6 +103,30 @@ class EpochChecksTest {
         assertThat(checkAfter(0).error()).contains("the store is away");
         store.failureRate = 0;
         assertThat(checkAfter(MINUTE)).isEqualTo(before);
+    }
+
+    @Test
+    void aCheckThatIsMadeOnceOutlastsSomeFailuresInARowButEnds() throws IOException {
+        assertThat(checkOnce(6).isComplete()).isTrue();
+        assertThat(checkOnce(1_000).error()).contains("cannot be read");
+    }
+
+    private EpochCheck checkOnce(int failingSteps) throws IOException {
+        EpochCheck.Id id = new EpochCheck.Id("", archive.epochNumber);
+        var orders = List.of(new EpochCheck.Order(id, List.of("former"), 1, List.of(pin)));
+        try (OtherFolders folders =
+                new OtherFolders(
+                        orders,
+                        this::open,
+                        TestArchive.CLUSTER,
+                        1 << 20,
+                        () -> archive.nowMicros)) {
+            int steps = 0;
+            do {
+                store.failureRate = steps++ < failingSteps ? 1 : 0;
+            } while (folders.step());
+            return Objects.requireNonNull(folders.results().get(id));
+        }
     }
 
     @Test
