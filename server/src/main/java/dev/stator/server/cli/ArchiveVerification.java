@@ -60,10 +60,17 @@ final class ArchiveVerification {
                                         + archive.origin().place().seal().fingerprint(),
                                 archive.origin().directories(),
                                 console::note)) {
-            boolean isSound =
-                    wanted == null ? verify(archive, state) : verifyBackups(wanted, archive, state);
-            state.finish();
-            return isSound ? ExitCode.OK : ExitCode.FAILED;
+            try {
+                boolean isSound =
+                        wanted == null
+                                ? verify(archive, state)
+                                : verifyBackups(wanted, archive, state);
+                state.finish();
+                return isSound ? ExitCode.OK : ExitCode.FAILED;
+            } catch (WrongKeyException e) {
+                state.finish(); // This is a result too. The next run may come days later.
+                throw e;
+            }
         } catch (WrongKeyException e) {
             return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e));
         } catch (IOException e) {
