@@ -61,7 +61,7 @@ final class VerifyCommand implements Callable<Integer> {
                         "It reads all stored data, checks the checksums, and changes nothing. It does not compare an archive with the replicas; the scrub does that.",
                         "For an archive, the rights to get and list objects are enough. A folder of the archive that this host cannot read counts as lost. A loss no longer counts once its acceptance has reached the archive.",
                         "In a data directory it reads the write-ahead log and the store, but not stream records or pending uploads. With more than three nodes, one directory has only some partitions, and the others are listed as missing.",
-                        "An interrupted run continues where it stopped, and does not read again what was sound. It starts over after seven days, with other encryption keys, or if a node has used the directory meanwhile.")
+                        "An interrupted run continues where it stopped, and does not read again what it has found intact. It starts over after seven days, with other encryption keys, or if a node has used the directory meanwhile.")
                 .footer(
                         "For an archive, each table and backup is listed with a state:",
                         "  intact      it can be restored",
