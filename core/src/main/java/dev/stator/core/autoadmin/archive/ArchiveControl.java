@@ -110,10 +110,14 @@ final class ArchiveControl {
 
     /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasMomentOf}. */
     boolean hasMomentOf(TableId id) {
-        if (isCheckHeldUp) {
-            return false;
-        }
         Optional<ArchiveStatus> status = confirmed();
+        if (isCheckHeldUp()) {
+            // The present epoch need not wait for an earlier one, whose store may never answer.
+            return status.filter(
+                            told -> checkDemand != 0 && told.check().demandServed() == checkDemand)
+                    .filter(told -> isUseful(id, told.windowOf(id)))
+                    .isPresent();
+        }
         if (status.isPresent()) {
             return hasMomentOf(id, status.get());
         }
@@ -125,15 +129,18 @@ final class ArchiveControl {
                         .isPresent();
     }
 
-    /** Moments from before a table was filled do not count, nor those of an earlier period. */
     private boolean hasMomentOf(TableId id, ArchiveStatus status) {
+        return isUseful(id, restorable(id, status.windowOf(id)));
+    }
+
+    /** Moments from before a table was filled do not count, nor those of an earlier period. */
+    private boolean isUseful(TableId id, Optional<Window> moments) {
         long sinceMillis =
                 context.tables()
                         .find(id)
                         .map(record -> usefulSinceMillis(record.table()))
                         .orElse(0L);
-        return restorable(id, status.windowOf(id))
-                .filter(window ->
+        return moments.filter(window ->
                         window.latestMicros() >= TimeUnit.MILLISECONDS.toMicros(sinceMillis))
                 .isPresent();
     }
@@ -186,12 +193,21 @@ final class ArchiveControl {
                 .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
         accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
-        isCheckHeldUp = isChecking() && (isCheckHeldUp || outage().isPresent());
+        watchCheck();
         if (context.nowNanos() - confirmedNanos >= FORGOTTEN_NANOS) {
             confirmedMillis = 0;
         }
         epoch.claim().ifPresent(this::assign);
         ask();
+    }
+
+    /** A check that an earlier tenure has left held up is made again. */
+    private void watchCheck() {
+        if (checkDemand == 0 && isCheckHeldUp()) {
+            check();
+        }
+        isCheckHeldUp = isChecking() && (isCheckHeldUp() || outage().isPresent());
+        protection.noteCheck(isCheckHeldUp);
     }
 
     /** Returns what the archivist has told of the present claim. */
@@ -409,7 +425,7 @@ final class ArchiveControl {
     }
 
     boolean isCheckHeldUp() {
-        return isCheckHeldUp;
+        return isCheckHeldUp || context.records().protectedTables().isCheckHeldUp();
     }
 
     /** Returns whether the records of the epoch and of the backups are read. */

@@ -68,12 +68,25 @@ final class Protection {
                 tables.stream().map(promised::get).mapToLong(Long::longValue).max().orElse(0);
         ProtectedTables recorded = context.records().protectedTables();
         if (!tables.equals(recorded.tables()) || sinceMillis != recorded.sinceMillis()) {
-            isWriting = true;
-            context.tasks().submit(() -> write(sinceMillis, tables));
+            submit(sinceMillis, tables, recorded.isCheckHeldUp());
         }
     }
 
-    private void write(long sinceMillis, SortedSet<TableId> tables) {
+    void noteCheck(boolean isHeldUp) {
+        ProtectedTables recorded = context.records().protectedTables();
+        if (!isWriting
+                && context.records().level() >= FeatureLevel.PROTECTED_TABLES
+                && isHeldUp != recorded.isCheckHeldUp()) {
+            submit(recorded.sinceMillis(), recorded.tables(), isHeldUp);
+        }
+    }
+
+    private void submit(long sinceMillis, SortedSet<TableId> tables, boolean isCheckHeldUp) {
+        isWriting = true;
+        context.tasks().submit(() -> write(sinceMillis, tables, isCheckHeldUp));
+    }
+
+    private void write(long sinceMillis, SortedSet<TableId> tables, boolean isCheckHeldUp) {
         Runnable finished =
                 () -> {
                     isWriting = false;
@@ -83,7 +96,8 @@ final class Protection {
         context.records()
                 .replace(
                         before,
-                        new ProtectedTables(before.version() + 1, sinceMillis, tables),
+                        new ProtectedTables(
+                                before.version() + 1, sinceMillis, tables, isCheckHeldUp),
                         commit -> {
                             if (commit == Commit.DONE) {
                                 finished.run();

@@ -20,8 +20,10 @@ import java.util.TreeSet;
  *
  * @param version rises with every change; zero while there is no item
  * @param sinceMillis the latest time at which one of them had got its point-in-time recovery
+ * @param isCheckHeldUp whether an outage has held up a check of the objects, which has not ended
  */
-public record ProtectedTables(long version, long sinceMillis, SortedSet<TableId> tables) {
+public record ProtectedTables(
+        long version, long sinceMillis, SortedSet<TableId> tables, boolean isCheckHeldUp) {
     /** This bound keeps the record within one item. */
     public static final int TABLES_MAX = 100_000;
 
@@ -32,11 +34,12 @@ public record ProtectedTables(long version, long sinceMillis, SortedSet<TableId>
     private static final String TABLES = "Tables";
 
     private static final String SINCE = "Since";
+    private static final String CHECK_HELD_UP = "CheckHeldUp";
 
     static final RecordFormat<ProtectedTables> FORMAT =
             new RecordFormat<>(
                     PlacementKey.of(KIND, NAME),
-                    new ProtectedTables(0, 0, new TreeSet<>()),
+                    new ProtectedTables(0, 0, new TreeSet<>(), false),
                     ProtectedTables::decode,
                     ProtectedTables::encode,
                     record -> SystemItems.hasVersion(record.version()));
@@ -65,6 +68,9 @@ public record ProtectedTables(long version, long sinceMillis, SortedSet<TableId>
         item.put(SystemItems.SORT_KEY, NAME);
         item.put(TABLES, new AttributeValue.B(out.toBytes()));
         item.put(SINCE, SystemItems.number(sinceMillis));
+        if (isCheckHeldUp) {
+            item.put(CHECK_HELD_UP, SystemItems.number(1));
+        }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
         item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
         return item.toItem();
@@ -83,6 +89,7 @@ public record ProtectedTables(long version, long sinceMillis, SortedSet<TableId>
         return new ProtectedTables(
                 SystemItems.number(item, SystemItems.RECORD_VERSION),
                 SystemItems.number(item, SINCE),
-                tables);
+                tables,
+                item.get(CHECK_HELD_UP) != null);
     }
 }

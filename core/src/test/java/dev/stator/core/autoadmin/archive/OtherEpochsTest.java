@@ -220,6 +220,23 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
+    void aDeletionWaitsForNoCheckOfAnEpochThatItDoesNotNeed() {
+        long first = begin();
+        moveTo("other", 0);
+        checks.put(new EpochCheck.Id("", first), new EpochCheck(Optional.empty(), "no answer", 0));
+        servesChecks = false;
+        store.error = "the store is full";
+        world.ask(new ForwardedRead(new DescribeArchive(true)));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, "music"));
+        world.run(40_000);
+        assertThat(world.store.table(ACCOUNT, "music")).isPresent();
+
+        store.checkServed = portOf(leader).assignments.getLast().checkDemand();
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, "music")).isEmpty();
+    }
+
+    @Test
     void aCheckFailsWhileANodeHasAnotherPlaceOrKey() {
         begin();
         portOf(NODE_B).ownPlace = "former";

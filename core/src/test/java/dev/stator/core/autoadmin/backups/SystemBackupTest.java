@@ -301,6 +301,23 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
+    void aNewLeaderRepeatsACheckThatWasHeldUp() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        windows = List.of(new Window(source, 0, world.wallMillis() * MICROS, List.of()));
+        leader().error = "the store is full";
+        world.ask(new ForwardedRead(new DescribeArchive(true)));
+        world.run(1_000);
+        changeLeader();
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        assertThat(isKeptFor(40)).isTrue();
+
+        leader().checked = Objects.requireNonNull(leader().assignment).checkDemand();
+        assertThat(isKeptFor(5)).isFalse();
+        changeLeader();
+        assertThat(Objects.requireNonNull(leader().assignment).checkDemand()).isZero();
+    }
+
+    @Test
     void theWaitForABaseEndsTenMinutesAfterTheQueueWasShortest() {
         deleteBeforeItsBase(2);
         assertThat(isKeptFor(60)).isTrue();

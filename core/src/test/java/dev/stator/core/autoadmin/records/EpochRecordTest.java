@@ -70,7 +70,7 @@ class EpochRecordTest {
     void theProtectedTablesHaveTheirBytes() {
         ProtectedTables record =
                 new ProtectedTables(
-                        3, 1_800, new TreeSet<>(List.of(new TableId(5), new TableId(305))));
+                        3, 1_800, new TreeSet<>(List.of(new TableId(5), new TableId(305))), true);
 
         Item item = ProtectedTables.FORMAT.encode().apply(record, "write");
 
