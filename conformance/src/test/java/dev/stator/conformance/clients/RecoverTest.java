@@ -3,6 +3,7 @@ package dev.stator.conformance.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.server.config.Credential;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.recover.DirectoryVerification;
@@ -198,9 +199,10 @@ class RecoverTest {
         }
         try (Stator stator = Stator.start(root.resolve("new"));
                 DynamoDbClient client = stator.client()) {
+            var keys = List.of(new Credential("other", "secret", "999999999999"));
             var target =
                     new TargetCluster(
-                            tools(), List.of("--endpoint=" + stator.endpoint()), List.of(), false);
+                            tools(), List.of("--endpoint=" + stator.endpoint()), keys, false);
             recover(List.of(old), Optional.empty(), Optional.of(target));
 
             assertThat(lines).anyMatch(line -> line.contains("/released: 40 items"));

@@ -90,9 +90,7 @@ public final class Recovery {
             throws IOException, InterruptedException {
         List<FoundTable> chosen = choose(found.all());
         Set<String> accounts = new TreeSet<>();
-        chosen.stream()
-                .filter(it -> it.record().isPresent())
-                .forEach(it -> accounts.add(it.account()));
+        chosen.stream().filter(Recovery::isToImport).forEach(it -> accounts.add(it.account()));
         keys = plan.target().map(target -> target.keysOf(accounts)).orElse(Map.of());
         try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
             beginReport.run();
@@ -168,15 +166,15 @@ public final class Recovery {
         if (plan.target().isEmpty()) {
             return write(table, found, folder);
         }
-        boolean isDeleted =
-                table.record().filter(it -> it.status() == TableStatus.DELETING).isPresent();
-        if (table.record().isEmpty() || isDeleted) {
+        if (!isToImport(table)) {
             keepsFiles = true;
             return write(table, found, folder)
                     .with(
                             new Finding(
                                     Kind.NOTE,
-                                    (isDeleted ? "it was being deleted, and" : "it")
+                                    (table.record().isPresent()
+                                                    ? "it was being deleted, and"
+                                                    : "it")
                                             + " is not imported; its items are in "
                                             + folder.pathOf(table)));
         }
@@ -202,6 +200,10 @@ public final class Recovery {
             folder.delete(table);
         }
         return section;
+    }
+
+    private static boolean isToImport(FoundTable table) {
+        return table.record().filter(it -> it.status() != TableStatus.DELETING).isPresent();
     }
 
     private static Path notesOf(TargetCluster target, Path folder) {
