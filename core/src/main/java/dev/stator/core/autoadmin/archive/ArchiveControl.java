@@ -68,7 +68,9 @@ final class ArchiveControl {
     private NewBackups newBackups = NewBackups.NONE;
     private boolean hasNews;
 
-    /** Whether the check that is under way has met an outage, so that it could record no loss. */
+    /**
+     * Whether the check of the present epoch has met an outage, so that it could record no loss.
+     */
     private boolean isCheckHeldUp;
 
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
@@ -110,14 +112,10 @@ final class ArchiveControl {
 
     /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasMomentOf}. */
     boolean hasMomentOf(TableId id) {
-        Optional<ArchiveStatus> status = confirmed();
         if (isCheckHeldUp()) {
-            // The present epoch need not wait for an earlier one, whose store may never answer.
-            return status.filter(
-                            told -> checkDemand != 0 && told.check().demandServed() == checkDemand)
-                    .filter(told -> isUseful(id, told.windowOf(id)))
-                    .isPresent();
+            return false;
         }
+        Optional<ArchiveStatus> status = confirmed();
         if (status.isPresent()) {
             return hasMomentOf(id, status.get());
         }
@@ -129,8 +127,12 @@ final class ArchiveControl {
                         .isPresent();
     }
 
+    /** What was read of earlier epochs counts only while their stores answer. */
     private boolean hasMomentOf(TableId id, ArchiveStatus status) {
-        return isUseful(id, restorable(id, status.windowOf(id)));
+        Optional<Window> present = status.windowOf(id);
+        return isUseful(id, present)
+                || (others.awaited().allMatch(check -> check.error().isEmpty())
+                        && isUseful(id, restorable(id, present)));
     }
 
     /** Moments from before a table was filled do not count, nor those of an earlier period. */
@@ -203,10 +205,13 @@ final class ArchiveControl {
 
     /** A check that an earlier tenure has left held up is made again. */
     private void watchCheck() {
+        if (!epoch.isSettled()) {
+            return;
+        }
         if (checkDemand == 0 && isCheckHeldUp()) {
             check();
         }
-        isCheckHeldUp = isChecking() && (isCheckHeldUp() || outage().isPresent());
+        isCheckHeldUp = isCheckingPresentEpoch() && (isCheckHeldUp() || outage().isPresent());
         protection.noteCheck(isCheckHeldUp);
     }
 
@@ -418,10 +423,14 @@ final class ArchiveControl {
 
     /** Returns whether objects remain to be read for the last {@link #check}. */
     boolean isChecking() {
+        return isCheckingPresentEpoch()
+                || (checkDemand != 0
+                        && others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+    }
+
+    private boolean isCheckingPresentEpoch() {
         long served = status().map(told -> told.check().demandServed()).orElse(0L);
-        return checkDemand != 0
-                && ((epoch.record().exists() && served != checkDemand)
-                        || others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+        return checkDemand != 0 && epoch.record().exists() && served != checkDemand;
     }
 
     boolean isCheckHeldUp() {

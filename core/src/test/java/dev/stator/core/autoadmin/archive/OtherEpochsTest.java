@@ -237,6 +237,24 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
+    void anEarlierEpochIsNoCopyWhileItsStoreFails() {
+        long first = begin();
+        moveTo("other", 0);
+        store.windows = List.of();
+        find(first, true, new Uploaded(RUN, 5));
+        EpochCheck.Id id = new EpochCheck.Id("", first);
+        checks.compute(id, (_, check) -> new EpochCheck(check.contents(), "no answer", 0));
+        world.run(2_000);
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, "music"));
+        world.run(700_000);
+        assertThat(world.store.table(ACCOUNT, "music")).isPresent();
+
+        find(first, true, new Uploaded(RUN, 5));
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, "music")).isEmpty();
+    }
+
+    @Test
     void aCheckFailsWhileANodeHasAnotherPlaceOrKey() {
         begin();
         portOf(NODE_B).ownPlace = "former";

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -68,15 +67,16 @@ final class PublishedTables {
                         - table.retention().periodMicros();
         // A system backup needs a moment, even if an outage has outlasted the table's period.
         boolean isKept = table.retention().endedMicros() != 0 && !table.pins().isEmpty();
-        table.window(earliestMicros)
-                .or(() -> isKept ? table.window(0) : Optional.empty())
-                .ifPresent(windows::add);
+        if (isKept && table.window(earliestMicros).isEmpty()) {
+            earliestMicros = 0;
+        }
+        table.window(earliestMicros).ifPresent(windows::add);
         List<Gap> gaps = table.clocks().gaps();
         if (!gaps.isEmpty()) {
             clockGaps.put(table.id(), gaps);
         }
         Losses lost = new Losses(manifest, table);
-        losses.addAll(lost.ofPeriod(head));
+        losses.addAll(lost.ofWindow(earliestMicros));
         lost.ofPins().forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
         long unreadMicros = table.pins().isEmpty() ? 0 : unreadFrom(manifest, table.id());
         for (long micros : table.wholePins()) {
