@@ -1,9 +1,8 @@
 package dev.stator.core.triggers;
 
-import static dev.stator.core.consumer.ConsumerTable.value;
-
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.Cursor;
+import dev.stator.core.consumer.FencedCheckpoint;
 import dev.stator.core.consumer.Leases;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.AttributeValue;
@@ -23,10 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's hold on one mapping. The mapping's item names its {@code holder}, and has the
- * holder's {@code checkpoint}, {@code progress} and {@code failures}. All change in one write, on
- * the condition that {@code serial} is unchanged. So cursors never pass a record that is not
- * counted, and neither a deposed holder nor a late write changes anything.
+ * One process's hold on one mapping. The mapping's item is a {@link FencedCheckpoint}, and has the
+ * holder's {@code checkpoint}, {@code progress} and {@code failures}. All change in one write, so
+ * cursors never pass a record that is not counted.
  *
  * <pre>
  * CLAIMING  until the item has no holder whose process exists
@@ -37,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MappingRun {
     private static final int CHECKPOINT_FORMAT = 1;
+    private static final FencedCheckpoint.Layout LAYOUT =
+            new FencedCheckpoint.Layout("serial", "mapping");
 
     /** A warning is logged after so many failures in a row, which come a second apart. */
     private static final int FAILURES_PER_WARNING = 30;
@@ -49,10 +49,10 @@ final class MappingRun {
     private final ConsumerContext context;
     private final ConsumerTable table;
     private final String holder;
+    private final FencedCheckpoint checkpoint;
     private final HeldFunction function;
     private final Runnable whenDone;
     private StoredMapping wanted;
-    private boolean isHeld;
     private boolean isLeaving;
     private boolean isDone;
     private boolean isCalling;
@@ -64,13 +64,11 @@ final class MappingRun {
     /** The revision that the item had when it was claimed. No older one may run. */
     private long revisionMin;
 
-    private long serial;
     private MappingProgress saved = MappingProgress.NONE;
     private List<Cursor> savedCursors = List.of();
     private long savedInvocations;
     private long savedUnread;
     private long savedAtNanos;
-    private boolean isSaved = true;
     private Totals totals = new Totals(MappingProgress.NONE);
     private long appliedRevision;
     private Optional<String> stopReason = Optional.empty();
@@ -102,6 +100,7 @@ final class MappingRun {
         this.holder = holder;
         this.function = function;
         this.whenDone = whenDone;
+        checkpoint = new FencedCheckpoint(table, key(), LAYOUT, holder);
     }
 
     Mapping mapping() {
@@ -132,12 +131,12 @@ final class MappingRun {
     }
 
     boolean isRunning() {
-        return isHeld && !isLeaving;
+        return checkpoint.isHeld() && !isLeaving;
     }
 
     Optional<MappingStatus> status() {
         long ageMillis = delivery == null ? 0 : delivery.oldestAgeMillis();
-        return isHeld
+        return checkpoint.isHeld()
                 ? Optional.of(totals.status(mapping(), ageMillis, context.port().wallMillis()))
                 : Optional.empty();
     }
@@ -148,7 +147,7 @@ final class MappingRun {
         }
         retireDelivery();
         keepTrimAlarm();
-        if (isCalling) {
+        if (isCalling || checkpoint.isBusy()) {
             return;
         }
         if (wanted.isDeleting() && !isLeaving) {
@@ -156,14 +155,14 @@ final class MappingRun {
             new MappingStore(table).remove(mapping(), this::finish, this::failed);
         } else if (isLeaving && !hasClaimed) {
             finish();
-        } else if (!isHeld) {
+        } else if (!checkpoint.isHeld()) {
             claim();
         } else if (isLeaving && delivery == null) {
-            save("", this::finish);
+            checkpoint.release(beginSave(), this::finish, this::failed);
         } else {
             apply();
             if (appliedRevision > saved.appliedRevision() || (isTick && hasNews())) {
-                save(holder, () -> step(false));
+                checkpoint.save(beginSave(), this::stored, this::failed);
             }
         }
     }
@@ -229,7 +228,7 @@ final class MappingRun {
     }
 
     private void claimIfFree(Item item) {
-        String other = holderOf(item);
+        String other = FencedCheckpoint.holderOf(item);
         if (other.isEmpty() || other.equals(holder)) {
             claim(item);
             return;
@@ -250,14 +249,13 @@ final class MappingRun {
     private void claim(Item item) {
         StoredMapping stored = MappingItems.decode(item);
         revisionMin = stored.mapping().revision();
-        serial = serialOf(item);
         saved = stored.progress();
         appliedRevision = saved.appliedRevision();
         stopReason = saved.stopReason();
         totals = new Totals(saved);
         cursors = new ArrayList<>();
-        if (item.get("checkpoint") instanceof AttributeValue.B(Bytes checkpoint)) {
-            BinaryReader reader = new BinaryReader(checkpoint);
+        if (item.get("checkpoint") instanceof AttributeValue.B(Bytes bytes)) {
+            BinaryReader reader = new BinaryReader(bytes);
             if (reader.readByte() != CHECKPOINT_FORMAT) {
                 throw new MalformedEncodingException("unknown format of a mapping's checkpoint");
             }
@@ -276,12 +274,8 @@ final class MappingRun {
         seenRevision = appliedRevision;
         savedCursors = cursors;
         hasClaimed = true;
-        save(
-                holder,
-                () -> {
-                    isHeld = true;
-                    step(false);
-                });
+        isCalling = false;
+        checkpoint.claim(Optional.of(item), beginSave(), this::stored, this::failed);
     }
 
     private MappingProgress progress() {
@@ -298,7 +292,7 @@ final class MappingRun {
     }
 
     private boolean hasNews() {
-        return !isSaved
+        return checkpoint.isInDoubt()
                 || !progress().equals(saved)
                 || totals.invocations != savedInvocations
                 || totals.unread != savedUnread
@@ -306,7 +300,8 @@ final class MappingRun {
                         && !cursors().equals(savedCursors));
     }
 
-    private void save(String nextHolder, Runnable then) {
+    /** Returns the attributes to write, and notes their values as saved. */
+    private Map<String, AttributeValue> beginSave() {
         MappingProgress progress = progress();
         List<Cursor> reached = cursors();
         checkFollowsSaved(progress, reached);
@@ -315,22 +310,7 @@ final class MappingRun {
         savedInvocations = totals.invocations;
         savedUnread = totals.unread;
         savedAtNanos = context.port().nowNanos();
-        BinaryWriter checkpoint = new BinaryWriter();
-        checkpoint.writeByte(CHECKPOINT_FORMAT);
-        totals.write(checkpoint);
-        savedCursors.forEach(cursor -> cursor.write(checkpoint));
-        isCalling = true;
-        isSaved = false;
-        table.write(
-                writeOf(nextHolder, checkpoint.toBytes()),
-                () -> {
-                    serial++;
-                    failures = 0;
-                    isCalling = false;
-                    isSaved = true;
-                    then.run();
-                },
-                this::failed);
+        return attributes();
     }
 
     /** No save takes a count or a cursor back. */
@@ -354,27 +334,25 @@ final class MappingRun {
         }
     }
 
-    private ConsumerTable.Write writeOf(String nextHolder, Bytes checkpoint) {
-        String update =
-                "SET #serial = :next, #holder = :holder, #checkpoint = :checkpoint,"
-                        + " #progress = :progress";
-        Map<String, AttributeValue> values = new TreeMap<>();
-        values.put(":serial", value(serial));
-        values.put(":next", value(serial + 1));
-        values.put(":holder", value(nextHolder));
-        values.put(":checkpoint", new AttributeValue.B(checkpoint));
-        values.put(":progress", MappingItems.encode(saved));
+    private Map<String, AttributeValue> attributes() {
+        BinaryWriter writer = new BinaryWriter();
+        writer.writeByte(CHECKPOINT_FORMAT);
+        totals.write(writer);
+        savedCursors.forEach(cursor -> cursor.write(writer));
+        Map<String, AttributeValue> all = new TreeMap<>();
+        all.put("checkpoint", new AttributeValue.B(writer.toBytes()));
+        all.put("progress", MappingItems.encode(saved));
         if (context.port().featureLevel() >= FeatureLevel.TRIGGER_HANDOVERS) {
             List<Retry> open = delivery == null ? retries : delivery.retries();
             Failures now = new Failures(totals.discardedAtMillis, retriesRevision, open);
-            update += ", #failures = :failures";
-            values.put(":failures", new AttributeValue.B(now.encode()));
+            all.put("failures", new AttributeValue.B(now.encode()));
         }
-        return new ConsumerTable.Write(
-                key(),
-                update,
-                "attribute_exists(#mapping) AND (attribute_not_exists(#serial) OR #serial = :serial)",
-                values);
+        return all;
+    }
+
+    private void stored() {
+        failures = 0;
+        step(false);
     }
 
     /** The next tick tries again. */
@@ -388,12 +366,8 @@ final class MappingRun {
                                     + " cannot be saved: "
                                     + error.message());
         }
-        if (isHeld && error instanceof ApiError.ConditionalCheckFailed(var _, var item)) {
-            if (item.isPresent() && holderOf(item.get()).equals(holder)) {
-                serial = serialOf(item.get()); // A write whose outcome was unknown has been stored.
-            } else {
-                finish();
-            }
+        if (checkpoint.isLost()) {
+            finish();
         }
     }
 
@@ -407,13 +381,5 @@ final class MappingRun {
 
     private ConsumerTable.ItemKey key() {
         return MappingStore.key(mapping().accountId(), mapping().uuid());
-    }
-
-    private static String holderOf(Item item) {
-        return item.get("holder") instanceof AttributeValue.S(String holder) ? holder : "";
-    }
-
-    private static long serialOf(Item item) {
-        return item.get("serial") == null ? 0 : ConsumerTable.number(item, "serial");
     }
 }

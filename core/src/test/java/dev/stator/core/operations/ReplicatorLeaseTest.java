@@ -2,8 +2,11 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.consumer.ConsumerTable;
+import dev.stator.core.operations.global.ProgressStore;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.admin.ReplicationCall.State;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,21 @@ class ReplicatorLeaseTest extends ReplicatorFixture {
         assertThat(terms()).isEqualTo(2);
         assertThat(status("a")).hasSize(2).allMatch(it -> it.state() == State.ACTIVE);
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aClaimOfTheReleasedBuildEndsTheTermAndTheSavesCountOn() {
+        ConsumerTable table = region("a").hiddenTable();
+        ConsumerTable.ItemKey key = ProgressStore.replicaKey(region("a").id());
+        long before = region("a").progress().saves();
+        table.write(ReleasedWrites.claimOfReplica(key, "old/1"), () -> {}, _ -> {});
+        put("a", "key");
+        passUntil(35, () -> terms() == 2);
+
+        List<Long> stored = new ArrayList<>();
+        table.get(key, it -> stored.add(ConsumerTable.number(it.orElseThrow(), "saves")), _ -> {});
+        assertThat(region("a").progress().terms().getFirst().saves()).isEqualTo(before);
+        assertThat(region("a").progress().saves()).isGreaterThan(before + 2).isIn(stored);
     }
 
     @Test

@@ -80,7 +80,7 @@ abstract class TriggerFixture {
     final List<Long> pageBytes = new ArrayList<>();
 
     private final Agenda agenda = new Agenda();
-    private final ConsumerTable table =
+    final ConsumerTable table =
             new ConsumerTable((_, request, answered, failed) -> runNow(request, answered, failed));
     private final MappingStore store = new MappingStore(table);
     private final Map<Integer, String> sequenceNumbers = new TreeMap<>();

@@ -8,10 +8,14 @@ import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.Mapping.StartingPosition;
+import dev.stator.core.triggers.MappingStore;
 import dev.stator.core.triggers.StoredMapping;
 import dev.stator.core.triggers.StoredMapping.State;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.table.SystemAccount;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,21 @@ class TriggerLifecycleTest extends TriggerFixture {
 
         assertThat(requests).hasSize(5).hasOnlyElementsOfType(GetItemRequest.class);
         assertThat(cluster.tables).isEmpty();
+    }
+
+    @Test
+    void aSaveFencesAWriteOfTheReleasedBuild() {
+        begin(1);
+        List<Item> seen = new ArrayList<>();
+        table.get(
+                MappingStore.key(FakeCluster.ACCOUNT, ID), it -> it.ifPresent(seen::add), _ -> {});
+        put(1);
+        pass(2);
+
+        List<ApiError> errors = new ArrayList<>();
+        table.write(ReleasedWrites.ofMapping(seen.getFirst(), "old"), () -> {}, errors::add);
+
+        assertThat(errors).singleElement().isInstanceOf(ApiError.ConditionalCheckFailed.class);
     }
 
     @Test
