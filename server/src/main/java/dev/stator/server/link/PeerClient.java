@@ -12,6 +12,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.server.auth.PeerKey;
 import dev.stator.server.outbound.ClientConnection;
 import dev.stator.server.outbound.Dialer;
+import dev.stator.server.outbound.IdleConnections;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,7 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -59,7 +59,7 @@ final class PeerClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Less than servers and load balancers commonly keep an idle connection. */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
     /** The buffers of a connection, and the thread's stack. */
     private static final int CALL_BYTES = 32 << 10;
@@ -84,7 +84,8 @@ final class PeerClient implements AutoCloseable {
     private final Semaphore answerMemory;
 
     private final List<Endpoint> endpoints = new ArrayList<>();
-    private final List<Idle> idle = new ArrayList<>();
+    private final IdleConnections<Endpoint> idle =
+            new IdleConnections<>(CONNECTIONS_MAX, IDLE_MAX, Optional.empty());
     private int current;
     private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
     private long failures;
@@ -105,8 +106,6 @@ final class PeerClient implements AutoCloseable {
             this.connector = connector;
         }
     }
-
-    private record Idle(Endpoint endpoint, ClientConnection connection, long sinceNanos) {}
 
     /** An answer that is not signed. Its message is safe to show, and its details are not. */
     private static final class Unsigned extends IOException {
@@ -241,18 +240,19 @@ final class PeerClient implements AutoCloseable {
                 attempts++) {
             awaitGate();
             Endpoint endpoint = currentEndpoint();
-            Optional<ClientConnection> kept = takeIdle(endpoint);
+            Optional<ClientConnection> kept = idle.take(endpoint);
             ClientConnection connection =
                     kept.orElseGet(() -> endpoint.connector.apply(endpoint.url));
             try {
                 byte[] answer = post(endpoint, connection, body, held);
-                keep(endpoint, connection);
+                idle.keep(endpoint, connection);
+                succeed();
                 if (answer.length > 0) {
                     return new Served(endpoint, answer);
                 }
             } catch (IOException e) {
                 connection.close();
-                closeIdle(other -> other.endpoint.equals(endpoint));
+                idle.closeAllOf(endpoint);
                 cause = causeOf(e);
                 if (kept.isEmpty()
                         || e instanceof Unsigned
@@ -353,29 +353,8 @@ final class PeerClient implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<ClientConnection> takeIdle(Endpoint endpoint) {
-        closeIdle(each -> System.nanoTime() - each.sinceNanos > IDLE_NANOS);
-        for (int i = idle.size() - 1; i >= 0; i--) {
-            if (idle.get(i).endpoint.equals(endpoint)) {
-                return Optional.of(idle.remove(i).connection);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private synchronized void keep(Endpoint endpoint, ClientConnection connection) {
+    private synchronized void succeed() {
         problem = null;
-        idle.add(new Idle(endpoint, connection, System.nanoTime()));
-        if (idle.size() > CONNECTIONS_MAX || threads.isShutdown()) {
-            idle.removeFirst().connection.close();
-        }
-    }
-
-    private synchronized void closeIdle(Predicate<Idle> which) {
-        for (Idle each : idle.stream().filter(which).toList()) {
-            idle.remove(each);
-            each.connection.close();
-        }
     }
 
     synchronized Optional<Problem> problem() {
@@ -397,6 +376,6 @@ final class PeerClient implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        closeIdle(_ -> true);
+        idle.close();
     }
 }

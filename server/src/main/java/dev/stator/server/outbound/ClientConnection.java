@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * first call, and after a failure. It retries nothing, follows no redirect, and bounds each call in
  * time and each answer in size. Owned by one thread, which is best a virtual one.
  *
- * <p>There is no pool, so a new instance shows whether the peer still accepts connections.
+ * <p>A new instance opens its own connection, so it shows whether the peer still accepts any.
+ * {@link IdleConnections} keeps instances between calls.
  */
 public final class ClientConnection implements AutoCloseable {
     private static final int READ_BYTES = 4 << 10;

@@ -14,6 +14,7 @@ import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.FunctionEntry;
 import dev.stator.server.config.QueueEntry;
 import dev.stator.server.outbound.ClientConnection;
+import dev.stator.server.outbound.IdleConnections;
 import dev.stator.server.triggers.FunctionCatalog.Reached;
 import dev.stator.storage.archive.objects.StoreCalls;
 import dev.stator.storage.transfer.Bucket;
@@ -50,7 +51,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private static final int TLS_BYTES = 48 << 10;
 
     /** Less than servers commonly keep an idle connection, so that few are found closed. */
-    private static final long IDLE_MILLIS = 1_000;
+    private static final Duration IDLE_MAX = Duration.ofSeconds(1);
 
     private static final Duration BUCKET_CALL_MAX = Duration.ofSeconds(60);
 
@@ -68,21 +69,17 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final AtomicInteger running = new AtomicInteger();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("trigger-call").factory());
-    private final List<Idle> idle = new ArrayList<>();
+    private final IdleConnections<Reached<FunctionEntry>> idle;
     private final ParsedFilters filters = new ParsedFilters();
 
     /** The functions, buckets and queues of which a failure was logged lately. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    private record Idle(
-            Reached<FunctionEntry> function,
-            ClientConnection connection,
-            ScheduledFuture<?> closing) {}
-
     Invoker(FunctionCatalog functions, Optional<Buckets> buckets, ScheduledExecutorService loop) {
         this.functions = functions;
         this.buckets = buckets;
         this.loop = loop;
+        idle = new IdleConnections<>(IDLE_CONNECTIONS_MAX, IDLE_MAX, Optional.of(loop));
     }
 
     @Override
@@ -117,48 +114,25 @@ final class Invoker implements FunctionPort, AutoCloseable {
         }
         FunctionCall call =
                 new FunctionCall(function.entry(), mapping, records, () -> inLoop(sent));
-        ClientConnection connection = connectionTo(function);
+        // A connection from before a reload has another key, since its trust may have ended.
+        ClientConnection connection = idle.take(function).orElseGet(() -> connectionTo(function));
         start(
                 () -> call.run(connection, details -> log("function " + name, details)),
                 new Invocation.Failed(INTERNAL_ERROR),
                 outcome -> {
-                    keep(function, connection);
+                    idle.keep(function, connection);
                     then.accept(outcome);
                 });
         return call::cutOff;
     }
 
-    /** A connection from before a reload is not used again, since its trust may have ended. */
-    private ClientConnection connectionTo(Reached<FunctionEntry> function) {
-        for (int i = idle.size() - 1; i >= 0; i--) {
-            if (idle.get(i).function.equals(function)) {
-                idle.get(i).closing.cancel(false);
-                return idle.remove(i).connection;
-            }
-        }
+    private static ClientConnection connectionTo(Reached<FunctionEntry> function) {
         return new ClientConnection(
                         CallSignature.urlOf(function.entry().target()),
                         function.dialer(),
                         function.entry().timeout(),
                         FunctionAnswer.BYTES_MAX)
                 .connectingWithin(CONNECT_MAX);
-    }
-
-    private void keep(Reached<FunctionEntry> function, ClientConnection connection) {
-        if (idle.size() == IDLE_CONNECTIONS_MAX) {
-            closeOldest();
-        }
-        idle.add(
-                new Idle(
-                        function,
-                        connection,
-                        loop.schedule(this::closeOldest, IDLE_MILLIS, MILLISECONDS)));
-    }
-
-    private void closeOldest() {
-        Idle oldest = idle.removeFirst();
-        oldest.closing.cancel(false);
-        oldest.connection.close();
     }
 
     @Override
@@ -273,8 +247,6 @@ final class Invoker implements FunctionPort, AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        while (!idle.isEmpty()) {
-            closeOldest();
-        }
+        idle.close();
     }
 }
