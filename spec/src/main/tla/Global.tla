@@ -1,8 +1,8 @@
 ------------------------------- MODULE Global -------------------------------
-(* One key of a global table. Each region takes writes, under a clock that may say anything, and  *)
-(* pushes them to its peers: its own from its stream, and whatever it has by passes. The highest  *)
-(* version wins, and a delete leaves a tombstone. Tombstones are purged by rounds, without a      *)
-(* clock. Regions are added, removed, and restored from earlier copies of themselves.             *)
+(* One key of a global table. Each region takes writes, under a clock that may say anything       *)
+(* that IsPastPurges allows, and pushes them to its peers: its own from its stream, and whatever  *)
+(* it has by passes. The highest version wins, and a delete leaves a tombstone. Tombstones are    *)
+(* purged by rounds. Regions are added, removed, and restored from earlier copies of themselves.  *)
 (*                                                                                                *)
 (* Why four rounds: a tombstone of round s may be made after its region has completed s, so all   *)
 (* have it only in s + 2. An older write may be in a stream until s + 2 is completed, and the     *)
@@ -49,7 +49,7 @@ Max(a, b) == IF a > b THEN a ELSE b
 
 Empty(round, replicas) == [
     held |-> None,                          \* the item or tombstone
-    floor |-> 0,                            \* the highest time of a purged tombstone
+    floor |-> 0,                            \* history: the highest time of a purged tombstone
     seen |-> None,                          \* history: the highest version that it has held
     round |-> round, replicas |-> replicas, \* as the table's record has them
     catalog |-> [round |-> round, replicas |-> replicas],   \* as the partition knows them
@@ -153,11 +153,14 @@ Applied(r, w) ==
 
 IsSeeded(r) == \A p \in Peers(r) : r \in state[p].replicas \ state[p].owes
 
-(* Assumed: the clock of a new replica is past the tombstones that were purged without it.        *)
-Times(r) ==
-    {time \in 1..MaxTime :
-        /\ time > Max(state[r].held.time, state[r].floor)
-        /\ r \in Joining => \A p \in Region : time > state[p].floor}
+(* Assumed of the clock, since no region stores a floor: it is past the tombstones that its       *)
+(* region has purged, or that were purged before it joined. A purge waits until the clock has     *)
+(* passed the tombstone, so this fails only if a clock is wrong for this key: see Versioning.     *)
+IsPastPurges(r, time) ==
+    /\ time > state[r].floor
+    /\ r \in Joining => \A p \in Region : time > state[p].floor
+
+Times(r) == {time \in 1..MaxTime : time > state[r].held.time /\ IsPastPurges(r, time)}
 
 Stamp(r) == state[r].catalog.round
 AfterWrite(r, w) == Logged(r, w)
@@ -188,11 +191,10 @@ Apply(r) ==
         /\ c.to = r /\ Admits(state[r], c.from, c.round) /\ IsAbove(c.write, state[r].held)
         /\ Quietly /\ Change(r, Applied(r, c.write))
 
-FloorAfterPurge(s) == Max(s.floor, s.held.time)
-
 Purge(r) ==
     /\ IsPurgeable(state[r].held, state[r].catalog.round)
-    /\ Quietly /\ Change(r, [state[r] EXCEPT !.held = None, !.floor = FloorAfterPurge(state[r])])
+    /\ Quietly
+    /\ Change(r, [state[r] EXCEPT !.held = None, !.floor = Max(@, state[r].held.time)])
 
 ------------------------------------------------------------------------------
 (* A region's replicator.                                                                         *)
@@ -371,8 +373,8 @@ IgnoresAnEarlyExpiry(r, w) == state[r]
 LeavesNoTombstoneForMissingItems(r, w) ==
     IF w.isDelete /\ ~IsItem(state[r].held) THEN state[r] ELSE Logged(r, w)
 
-(* FloorAfterPurge: a purged tombstone leaves no trace.                                           *)
-PurgesWithoutAFloor(s) == s.floor
+(* IsPastPurges: without the assumption.                                                          *)
+WritesBelowAPurge(r, time) == TRUE
 
 (* Follows: the cursor begins when the peer is seeded.                                            *)
 StartsCursorsAfterThePass(s, p) == p \in s.replicas \ s.owes

@@ -1,0 +1,217 @@
+----------------------------- MODULE Admitting -----------------------------
+(* How region A tells region B from its copies. Each run of B's replicator is a term. It sends no *)
+(* write before A has admitted it, and A keeps a record of the last history that it has admitted. *)
+(* A copy that is put back does not continue that record, and must raise the epoch, so that A's   *)
+(* pass returns its writes. A copy at another place is not admitted.                              *)
+(*                                                                                                *)
+(* Introduce is lost, late and repeated, and any call of A may fail. Assumed: a copy starts a     *)
+(* term of its own; one at another place has other addresses; A is not restored; no write of a    *)
+(* lost history arrives after the restore; and MayRestore.                                        *)
+EXTENDS Naturals, Sequences
+
+CONSTANTS
+    MaxTerms,
+    MaxSaves,       \* in one term, apart from the one that raises the epoch
+    MaxRestores
+
+VARIABLES
+    b,          \* what B stores: its history and epoch, and whether it has the one write
+    term,       \* what B's present term knows: see NewTerm
+    copy,       \* of b
+    restores,   \* how often one was put back
+    calls,      \* the Introduce of B that may yet arrive, any number of times
+    a,          \* A's epoch, that of its last pass, the term that it last polled, and the write
+    record,     \* A's record of B: the last term of a history, and the places
+    stalled,    \* a record that one of A's routers is about to store, and the one that it had read
+    stray       \* how far a copy at another place has come: "refused", "admitted" or "written"
+
+vars == <<b, term, copy, restores, calls, a, record, stalled, stray>>
+
+None == [isNone |-> TRUE]
+Max(x, y) == IF x > y THEN x ELSE y
+Last(history) == history[Len(history)]
+Has(history, id) == \E i \in DOMAIN history : history[i].id = id
+Continues(history, seen) ==
+    \E i \in DOMAIN history : history[i].id = seen.id /\ history[i].saves >= seen.saves
+
+(* A term introduces a history that it has saved, and that ends with itself.                      *)
+Introduction(history, hasRaised) == [history |-> history, place |-> "home", hasRaised |-> hasRaised]
+
+StrayId == 0
+CallsOfStrays ==
+    {[history |-> Append(c.history, [id |-> StrayId, saves |-> 1]), place |-> "elsewhere",
+      hasRaised |-> hasRaised] : c \in calls, hasRaised \in BOOLEAN}
+
+(* After a restore, a term is "told" and "raised" between these two.                              *)
+NewTerm == [phase |-> "new", toldEpoch |-> 0]
+AdmittedTerm == [NewTerm EXCEPT !.phase = "admitted"]
+
+Init ==
+    /\ b = [history |-> <<[id |-> 1, saves |-> 1]>>, epoch |-> 0, hasWrite |-> FALSE]
+    /\ term = AdmittedTerm
+    /\ copy = None /\ restores = 0
+    /\ calls = {Introduction(b.history, FALSE)}
+    /\ a = [epoch |-> 0, passed |-> 0, heard |-> Last(b.history), hasWrite |-> FALSE]
+    /\ record = [last |-> Last(b.history), places |-> {"home"}]
+    /\ stalled = None /\ stray = "refused"
+
+------------------------------------------------------------------------------
+(* Region B and its copies.                                                                       *)
+
+Id == Last(b.history).id
+
+Saved(next, hasRaised) == b' = next /\ calls' = calls \cup {Introduction(next.history, hasRaised)}
+OneMoreSave == [b EXCEPT !.history[Len(b.history)].saves = @ + 1]
+
+Begin(stored) ==
+    /\ Id < MaxTerms /\ term' = NewTerm
+    /\ Saved([stored EXCEPT !.history = Append(@, [id |-> Id + 1, saves |-> 1])], FALSE)
+    /\ UNCHANGED <<a, record, stalled, stray>>
+
+Restart == Begin(b) /\ UNCHANGED <<copy, restores>>
+
+Save ==
+    /\ Last(b.history).saves < MaxSaves /\ Saved(OneMoreSave, term.phase = "raised")
+    /\ UNCHANGED <<term, copy, restores, a, record, stalled, stray>>
+
+Raise ==
+    /\ term.phase = "told" /\ term' = [NewTerm EXCEPT !.phase = "raised"]
+    /\ Saved([OneMoreSave EXCEPT !.epoch = Max(@, term.toldEpoch) + 1], TRUE)
+    /\ UNCHANGED <<copy, restores, a, record, stalled, stray>>
+
+(* A cold copy is one after which its term does nothing more.                                     *)
+Copy ==
+    /\ copy = None /\ restores < MaxRestores /\ Id < MaxTerms
+    /\ copy' = [stored |-> b, isExposed |-> FALSE, isOutdated |-> FALSE]
+    /\ UNCHANGED <<b, term, restores, calls, a, record, stalled, stray>>
+
+(* Assumed: if B has taken a write from A since the copy, or has sent one in the copy's own term, *)
+(* then A has seen a later term or save. Else only a verification finds the loss.                 *)
+MayRestore == copy.isExposed => copy.isOutdated
+Exposed == IF copy = None THEN None ELSE [copy EXCEPT !.isExposed = TRUE]
+Shown(history) ==
+    IF copy # None /\ Continues(history, Last(copy.stored.history))
+                   /\ ~Continues(copy.stored.history, Last(history))
+    THEN [copy EXCEPT !.isOutdated = TRUE] ELSE copy
+
+Restore ==
+    /\ copy # None /\ MayRestore /\ Begin(copy.stored)
+    /\ copy' = None /\ restores' = restores + 1
+
+MaySend(isAdmitted) == isAdmitted
+
+(* A client writes in B, and the write reaches A.                                                 *)
+Send ==
+    /\ MaySend(term.phase = "admitted") /\ ~a.hasWrite
+    /\ b' = [b EXCEPT !.hasWrite = TRUE] /\ a' = [a EXCEPT !.hasWrite = TRUE]
+    /\ copy' = IF copy # None /\ Last(copy.stored.history).id = Id THEN Exposed ELSE copy
+    /\ UNCHANGED <<term, restores, calls, record, stalled, stray>>
+
+SendAstray ==
+    /\ MaySend(stray = "admitted") /\ stray' = "written"
+    /\ UNCHANGED <<b, term, copy, restores, calls, a, record, stalled>>
+
+------------------------------------------------------------------------------
+(* Region A.                                                                                      *)
+
+(* The answer to a call back confirms only the term that runs there. An earlier one is late.      *)
+IsConfirmed(c) == Last(c.history).id = Id
+IsRecordedPlace(c) == c.place \in record.places
+IsUnbroken(c) == Continues(c.history, record.last)
+
+IsKnown(c) == Last(c.history).id = record.last.id
+MayAdmit(c) ==
+    \/ IsKnown(c)
+    \/ IsConfirmed(c) /\ (IsUnbroken(c) \/ c.hasRaised)
+    \/ IsUnbroken(c) /\ IsRecordedPlace(c)      \* if the call back has failed
+
+SavesAfter(c) == Max(record.last.saves, Last(c.history).saves)
+
+Recorded(c) ==
+    IF IsKnown(c) THEN [record EXCEPT !.last.saves = SavesAfter(c)]
+    ELSE [last |-> Last(c.history), places |-> record.places \cup {c.place}]
+
+(* The record is stored only if it is still the one that was read before the call back.           *)
+MayStore(read, present) == read = present
+
+Admit(c, next) ==
+    /\ record' = next /\ copy' = Shown(c.history)
+    /\ \/ UNCHANGED <<term, stray>>             \* the answer is lost
+       \/ Last(c.history).id = Id /\ term' = AdmittedTerm /\ UNCHANGED stray
+       \/ Last(c.history).id = StrayId /\ stray' = "admitted" /\ UNCHANGED term
+    /\ UNCHANGED <<b, restores, calls, a>>
+
+OnIntroduce(c) ==
+    /\ MayAdmit(c) /\ Admit(c, Recorded(c))
+    /\ stalled' = IF stalled # None /\ MayStore(stalled.read, record') THEN stalled ELSE None
+
+Stall(c) ==
+    /\ stalled = None /\ ~IsKnown(c) /\ MayAdmit(c)
+    /\ stalled' = [call |-> c, read |-> record, next |-> Recorded(c)]
+    /\ UNCHANGED <<b, term, copy, restores, calls, a, record, stray>>
+
+Resume == stalled # None /\ Admit(stalled.call, stalled.next) /\ stalled' = None
+
+TellEpoch(c) ==
+    /\ Last(c.history).id = Id /\ term.phase = "new" /\ ~MayAdmit(c)
+    /\ term' = [phase |-> "told", toldEpoch |-> a.epoch]
+    /\ UNCHANGED <<b, copy, restores, calls, a, record, stalled, stray>>
+
+Poll ==
+    /\ a' = [a EXCEPT !.heard = Last(b.history),
+                      !.epoch = Max(@, b.epoch) + IF Continues(b.history, a.heard) THEN 0 ELSE 1]
+    /\ copy' = Shown(b.history)
+    /\ UNCHANGED <<b, term, restores, calls, record, stalled, stray>>
+
+Pass ==
+    /\ a.passed # a.epoch /\ a' = [a EXCEPT !.passed = a.epoch]
+    /\ b' = [b EXCEPT !.hasWrite = a.hasWrite]
+    /\ copy' = IF b' = b THEN copy ELSE Exposed
+    /\ UNCHANGED <<term, restores, calls, record, stalled, stray>>
+
+Next ==
+    \/ Restart \/ Save \/ Raise \/ Copy \/ Restore \/ Send \/ SendAstray \/ Resume \/ Poll \/ Pass
+    \/ \E c \in calls \cup CallsOfStrays : OnIntroduce(c) \/ Stall(c) \/ TellEpoch(c)
+
+Spec == Init /\ [][Next]_vars
+
+------------------------------------------------------------------------------
+NoCopyWritesFromElsewhere == stray # "written"
+
+(* B is admitted, and neither a poll nor a pass has anything left to do.                          *)
+IsQuiet ==
+    /\ term.phase = "admitted" /\ Continues(b.history, a.heard)
+    /\ a.passed = a.epoch /\ a.epoch >= b.epoch
+
+LostWritesReturn == IsQuiet /\ a.hasWrite => b.hasWrite
+
+------------------------------------------------------------------------------
+(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+
+(* MaySend: whoever has the link's secret writes.                                                 *)
+SendsUnadmitted(isAdmitted) == TRUE
+
+(* IsUnbroken: only A's polls notice a restore.                                                   *)
+NoticesByPollsAlone(c) == TRUE
+
+(* IsRecordedPlace: while B cannot be reached, the history is enough.                             *)
+AdmitsFromAnyPlace(c) == TRUE
+
+(* MayAdmit: a late call of an earlier term is confirmed, and takes the record back.              *)
+RecordsAnEarlierTerm(c) ==
+    \/ IsKnown(c)
+    \/ Has(b.history, Last(c.history).id) /\ (Continues(b.history, record.last) \/ c.hasRaised)
+    \/ IsUnbroken(c) /\ IsRecordedPlace(c)
+
+(* MayAdmit: a repeated call of an earlier term, which had raised the epoch, does the same.       *)
+TrustsAnEarlierRaise(c) ==
+    \/ IsKnown(c)
+    \/ Has(b.history, Last(c.history).id) /\ (IsUnbroken(c) \/ c.hasRaised)
+    \/ IsUnbroken(c) /\ IsRecordedPlace(c)
+
+(* SavesAfter: a late call takes the saves back.                                                  *)
+RecordsFewerSaves(c) == Last(c.history).saves
+
+(* MayStore: a slow router takes the record back.                                                 *)
+StoresOverALaterRecord(read, present) == TRUE
+=============================================================================
