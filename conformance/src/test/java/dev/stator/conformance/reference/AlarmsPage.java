@@ -24,6 +24,8 @@ public final class AlarmsPage {
             - **Health problems** are listed by `stator admin health`. Their names are the `Kind` in its JSON.
             - **Prometheus alerts** come from the file `rules.yaml` in the package's `lib/monitoring`. Its alert `StatorAlarm` forwards the alarms of the nodes.
 
+            Some alarms have a *waiting time*, which their entry gives as "after 60 s". Such an alarm fires once its cause has lasted that long. A cause that comes and goes must have been present for more than half of the last waiting time. The time in which another alarm replaces it counts too, unless that alarm fires. Each partition counts apart, and the count starts again when another node restarts, so splits and rolling restarts do not add up.
+
             Several alarms use a *burn rate*. The availability objective lets 1 of 10,000 requests fail. The burn rate is *fast* if 14.4 times as many have failed, both in the last hour and in the last 5 minutes. It is *slow* at 6 times as many, in the last 6 hours and the last 30 minutes. At least 5 requests must have failed, or 60 calls of a canary. The 9 s around the loss of a node do not count, at most three times in 3 minutes. A restart clears the counts. These alarms can last for up to 30 minutes after a short outage.
             """;
 

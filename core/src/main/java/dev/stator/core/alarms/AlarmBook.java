@@ -5,18 +5,32 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the conditions of one process into alarms.
  *
  * <pre>
- * pending  the condition holds, and has not held for the time of its kind; forgotten once it is gone
- * firing   it has held for that time; announced now, and again at intervals
- * ended    the condition was absent for {@link #CALM_MILLIS}; announced once
+ * pending  the condition was seen within the waiting time of its kind
+ * firing   it is present and not covered, and has lasted; announced now, and again at intervals
+ * ended    the condition was absent or covered for {@link #CALM_MILLIS}; announced once
  * </pre>
+ *
+ * <p>A condition has lasted if it was present and not covered for the whole waiting time. It has
+ * also lasted if one of its causes was first seen without a cover that long ago, and was present
+ * for more than half of the last waiting time. Covered time counts for that until the covering
+ * alarm fires, which then accounts for it.
+ *
+ * <p>While a node restarts, the times of the causes are forgotten. So the brief faults of a rolling
+ * restart do not add up.
  */
 public final class AlarmBook {
     /** Further conditions of a kind are summed up in one alarm. */
@@ -30,67 +44,110 @@ public final class AlarmBook {
     private static final long CRITICAL_REPEAT_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long WARNING_REPEAT_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    private record Key(AlarmKind kind, String subject) {}
+    /** Further causes of one alarm are not counted until earlier ones are forgotten. */
+    private static final int HISTORIES_MAX = 8 * Condition.CAUSES_MAX;
 
     private static final class Entry {
-        private final long sinceWallMillis;
-        private final long sinceMillis;
+        private final long waitingMillis;
+        private final Map<String, CauseHistory> histories = new LinkedHashMap<>();
+
+        /** Since when the condition is present and not covered; null while it is not. */
+        private @Nullable Moment unbroken;
+
+        private Moment seen;
+        private List<String> causes = List.of();
         private String message = "";
-        private long seenWallMillis;
-        private long seenMillis;
         private boolean fires;
+        private long sinceWallMillis;
         private long announcedMillis;
 
-        Entry(long sinceWallMillis, long sinceMillis) {
-            this.sinceWallMillis = sinceWallMillis;
-            this.sinceMillis = sinceMillis;
+        /** The next alarm begins no earlier, so that it does not overlap the one that has ended. */
+        private long endedWallMillis = Long.MIN_VALUE;
+
+        Entry(AlarmKind kind, Moment now) {
+            waitingMillis = TimeUnit.SECONDS.toMillis(kind.holdSeconds());
+            seen = now;
+        }
+
+        void add(Condition condition, long beforeMillis, Moment now) {
+            for (String cause : condition.causes()) {
+                if (histories.size() < HISTORIES_MAX || histories.containsKey(cause)) {
+                    histories
+                            .computeIfAbsent(cause, _ -> new CauseHistory(waitingMillis))
+                            .add(condition.covers(), beforeMillis, now);
+                }
+            }
+            if (!condition.isCovered()) {
+                unbroken = Objects.requireNonNullElse(unbroken, now);
+                seen = now;
+                causes = condition.causes();
+                message = condition.message();
+            }
+        }
+
+        /** Returns the wall time since when the condition has lasted, if it has. */
+        Optional<Long> lastsSince(long nowMillis) {
+            if (unbroken != null && nowMillis - unbroken.millis() >= waitingMillis) {
+                return Optional.of(unbroken.wallMillis());
+            }
+            return causes.stream()
+                    .flatMap(cause -> Optional.ofNullable(histories.get(cause)).stream())
+                    .flatMap(history -> history.prevailsSince(nowMillis).stream())
+                    .findFirst()
+                    .map(first ->
+                            Math.clamp(
+                                    first.wallMillis(),
+                                    Math.min(endedWallMillis, seen.wallMillis()),
+                                    seen.wallMillis()));
         }
     }
 
-    private final Map<Key, Entry> entries = new LinkedHashMap<>();
+    private final Map<Condition.Key, Entry> entries = new LinkedHashMap<>();
     private final Deque<Alarm> ended = new ArrayDeque<>();
+    private final NodeRestarts restarts = new NodeRestarts();
+    private OptionalLong updatedMillis = OptionalLong.empty();
 
     /**
-     * Takes all conditions that hold now. Returns the alarms that are to be announced.
+     * Takes all conditions that hold now, covered ones too. Returns the alarms that are to be
+     * announced.
      *
      * @param wallMillis dates the alarms, and decides nothing
      * @param nowMillis the reading of a monotonic clock
      */
     public List<Alarm> update(List<Condition> conditions, long wallMillis, long nowMillis) {
-        for (Condition condition : bounded(conditions)) {
-            Entry entry =
-                    entries.computeIfAbsent(
-                            new Key(condition.kind(), condition.subject()),
-                            _ -> new Entry(wallMillis, nowMillis));
-            entry.message = condition.message();
-            entry.seenMillis = nowMillis;
-            entry.seenWallMillis = wallMillis;
-        }
-        List<Alarm> announced = new ArrayList<>();
-        for (Map.Entry<Key, Entry> each : new LinkedHashMap<>(entries).entrySet()) {
-            Key key = each.getKey();
-            Entry entry = each.getValue();
-            if (entry.seenMillis == nowMillis) {
-                if (isDue(key.kind, entry, nowMillis)) {
-                    entry.fires = true;
-                    entry.announcedMillis = nowMillis;
-                    announced.add(alarm(key, entry));
-                }
-            } else if (!entry.fires) {
-                entries.remove(key);
-            } else if (nowMillis - entry.seenMillis >= CALM_MILLIS) {
-                entries.remove(key);
-                announced.add(end(alarm(key, entry), entry.seenWallMillis));
+        Moment now = new Moment(wallMillis, nowMillis);
+        List<Condition> kept = bounded(conditions);
+        forgetForRestarts(kept, nowMillis);
+        Set<Condition.Key> present = new LinkedHashSet<>();
+        for (Condition condition : kept) {
+            entries.computeIfAbsent(condition.key(), key -> new Entry(key.kind(), now))
+                    .add(condition, updatedMillis.orElse(nowMillis), now);
+            if (!condition.isCovered()) {
+                present.add(condition.key());
             }
         }
+        updatedMillis = OptionalLong.of(nowMillis);
+        List<Alarm> announced = new ArrayList<>();
+        entries.forEach((key, entry) -> {
+            entry.histories.values().forEach(history -> history.trim(nowMillis, this::fires));
+            entry.histories.values().removeIf(CauseHistory::isEmpty);
+            (present.contains(key) ? onPresent(key, entry, now) : onAbsent(key, entry, now))
+                    .ifPresent(announced::add);
+        });
+        entries.values()
+                .removeIf(entry ->
+                        !entry.fires && entry.unbroken == null && entry.histories.isEmpty());
         return announced;
     }
 
+    /** Covered conditions have a bound of their own, so that they displace no alarm. */
     private static List<Condition> bounded(List<Condition> conditions) {
         Map<AlarmKind, Integer> counts = new EnumMap<>(AlarmKind.class);
+        Map<AlarmKind, Integer> covered = new EnumMap<>(AlarmKind.class);
         List<Condition> kept = new ArrayList<>();
         for (Condition condition : conditions) {
-            if (counts.merge(condition.kind(), 1, Integer::sum) <= OF_KIND_MAX) {
+            Map<AlarmKind, Integer> own = condition.isCovered() ? covered : counts;
+            if (own.merge(condition.kind(), 1, Integer::sum) <= OF_KIND_MAX) {
                 kept.add(condition);
             }
         }
@@ -103,13 +160,56 @@ public final class AlarmBook {
         return kept;
     }
 
-    private static boolean isDue(AlarmKind kind, Entry entry, long nowMillis) {
-        if (!entry.fires) {
-            return nowMillis - entry.sinceMillis >= TimeUnit.SECONDS.toMillis(kind.holdSeconds());
+    /** NodeUnheard keeps counting, since a restart may be the first of many losses. */
+    private void forgetForRestarts(List<Condition> conditions, long nowMillis) {
+        restarts.update(
+                conditions.stream()
+                        .filter(each -> each.kind() == AlarmKind.NODE_UNHEARD)
+                        .map(Condition::subject)
+                        .toList(),
+                nowMillis);
+        if (restarts.isAnyUnderWay(nowMillis)) {
+            entries.forEach((key, entry) -> {
+                if (key.kind() != AlarmKind.NODE_UNHEARD
+                        || restarts.begins(key.subject(), nowMillis)) {
+                    entry.histories.clear();
+                }
+            });
         }
-        boolean isCritical = kind.severity() == AlarmKind.Severity.CRITICAL;
-        return nowMillis - entry.announcedMillis
-                >= (isCritical ? CRITICAL_REPEAT_MILLIS : WARNING_REPEAT_MILLIS);
+    }
+
+    private boolean fires(Condition.Key key) {
+        Entry entry = entries.get(key);
+        return entry != null && entry.fires;
+    }
+
+    private static Optional<Alarm> onPresent(Condition.Key key, Entry entry, Moment now) {
+        if (entry.fires) {
+            boolean isCritical = key.kind().severity() == AlarmKind.Severity.CRITICAL;
+            long repeatMillis = isCritical ? CRITICAL_REPEAT_MILLIS : WARNING_REPEAT_MILLIS;
+            if (now.millis() - entry.announcedMillis < repeatMillis) {
+                return Optional.empty();
+            }
+        } else {
+            Optional<Long> since = entry.lastsSince(now.millis());
+            if (since.isEmpty()) {
+                return Optional.empty();
+            }
+            entry.fires = true;
+            entry.sinceWallMillis = since.get();
+        }
+        entry.announcedMillis = now.millis();
+        return Optional.of(alarm(key, entry));
+    }
+
+    private Optional<Alarm> onAbsent(Condition.Key key, Entry entry, Moment now) {
+        entry.unbroken = null;
+        if (!entry.fires || now.millis() - entry.seen.millis() < CALM_MILLIS) {
+            return Optional.empty();
+        }
+        entry.fires = false;
+        entry.endedWallMillis = now.wallMillis();
+        return Optional.of(end(alarm(key, entry), entry.seen.wallMillis()));
     }
 
     private Alarm end(Alarm alarm, long lastSeenMillis) {
@@ -120,11 +220,11 @@ public final class AlarmBook {
         return ended.getLast();
     }
 
-    private static Alarm alarm(Key key, Entry entry) {
+    private static Alarm alarm(Condition.Key key, Entry entry) {
         return new Alarm(
-                key.kind.title(),
-                key.kind.severity(),
-                key.subject,
+                key.kind().title(),
+                key.kind().severity(),
+                key.subject(),
                 entry.message,
                 entry.sinceWallMillis,
                 0);

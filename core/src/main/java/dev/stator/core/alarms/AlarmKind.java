@@ -404,7 +404,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
         return severity;
     }
 
-    /** Returns for how long a condition has to hold before it raises the alarm. */
+    /** Returns the waiting time, for most of which a cause has to be present to raise the alarm. */
     public int holdSeconds() {
         return holdSeconds;
     }

@@ -8,8 +8,10 @@ import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -54,35 +56,41 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                 });
     }
 
-    /** The alarm of a link replaces those of its tables that follow from it. */
+    /**
+     * The alarm of a link replaces those of its tables that follow from it. A pause is no fault, so
+     * its time does not count for them.
+     */
     List<Condition> conditions(List<LinkState> links) {
         List<Condition> all = new ArrayList<>();
-        Set<String> cut = new HashSet<>();
+        Set<String> paused = new HashSet<>();
+        Map<String, List<Condition.Key>> covers = new HashMap<>();
         for (LinkState link : links) {
             Optional<PeerClient.Problem> problem =
                     link.problem.filter(it -> System.nanoTime() - it.atNanos() < PROBLEM_NANOS);
             if (link.isPaused) {
                 all.add(ofLink(AlarmKind.REPLICATION_PAUSED, link, "an operator has paused it"));
-                cut.add(link.peer);
+                paused.add(link.peer);
             } else if (problem.isPresent()) {
                 all.add(ofLink(AlarmKind.REGION_UNREACHABLE, link, problem.get().cause()));
-                cut.add(link.peer);
+                covers.put(link.peer, List.of(all.getLast().key()));
             }
         }
         for (ReplicationStatus status : tables) {
             if (status.isFindingAlarmDue()) {
                 all.add(ofTable(AlarmKind.REGIONS_DIFFERED, status, "items differed"));
             }
-            if (!cut.contains(status.peerRegion())) {
-                delayOf(status).ifPresent(all::add);
+            if (!paused.contains(status.peerRegion())) {
+                all.addAll(delayOf(status, covers.getOrDefault(status.peerRegion(), List.of())));
             }
         }
         return all;
     }
 
-    private Optional<Condition> delayOf(ReplicationStatus status) {
+    /** Each of a table's delays is covered by the link's alarm, and by the delays before it. */
+    private List<Condition> delayOf(ReplicationStatus status, List<Condition.Key> ofLink) {
+        List<Condition> delays = new ArrayList<>();
         if (!status.state().isWorking()) {
-            return Optional.of(
+            delays.add(
                     ofTable(
                             AlarmKind.REPLICATION_STOPPED,
                             status,
@@ -91,15 +99,22 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
         if (status.state() != ReplicationCall.State.SEEDING
                 && status.latencyMillis() > BEHIND_MILLIS) {
             long seconds = TimeUnit.MILLISECONDS.toSeconds(status.latencyMillis());
-            return Optional.of(
+            delays.add(
                     ofTable(
                             AlarmKind.REPLICATION_BEHIND,
                             status,
                             "a write waits for " + seconds + " s"));
         }
-        return Optional.of(
-                        ofTable(AlarmKind.VERIFICATION_OVERDUE, status, "the verification is late"))
-                .filter(_ -> status.isRoundOverdue());
+        if (status.isRoundOverdue()) {
+            delays.add(ofTable(AlarmKind.VERIFICATION_OVERDUE, status, "the verification is late"));
+        }
+        List<Condition.Key> covers = new ArrayList<>(ofLink);
+        List<Condition> covered = new ArrayList<>();
+        for (Condition delay : delays) {
+            covered.add(delay.coveredBy(covers));
+            covers.add(delay.key());
+        }
+        return covered;
     }
 
     private Condition ofLink(AlarmKind kind, LinkState link, String fact) {

@@ -65,6 +65,15 @@ public final class FaultWatch implements Supplier<List<Condition>> {
             HealthMetrics.addTo(all, told, health);
             others.accept(all);
             ofMetrics = MetricAlarms.of(all);
+            for (NodeStatus node : told) {
+                ofMetrics =
+                        new ReplicaCauses(
+                                        node.name(),
+                                        node.member().id(),
+                                        node.replicas(),
+                                        health.hearing())
+                                .addTo(ofMetrics);
+            }
         }
         pace.read(told.stream().mapToInt(node -> node.replicas().size()).sum(), ofMetrics);
         recorder.record(told, second);

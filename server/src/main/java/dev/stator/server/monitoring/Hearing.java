@@ -28,6 +28,11 @@ public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
                 .toList();
     }
 
+    /** Returns whether a member is awaited by its group, or is on a node that is not heard. */
+    boolean isAbsent(Member member) {
+        return member.role() == Member.Role.ABSENT || !hears.test(member.node());
+    }
+
     /** Returns whether more than half of the voters of a replica's group are heard. */
     boolean hearsQuorumOf(ReplicaStatus replica) {
         int margin = 0;

@@ -77,8 +77,7 @@ final class MemberMetrics {
         return node.replicas().stream()
                 .filter(ReplicaStatus::leads)
                 .flatMap(replica -> replica.configuration().members().stream())
-                .filter(member ->
-                        member.role() == Member.Role.ABSENT || !hearing.hears().test(member.node()))
+                .filter(hearing::isAbsent)
                 .count();
     }
 }

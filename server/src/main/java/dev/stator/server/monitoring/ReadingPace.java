@@ -6,11 +6,12 @@ import dev.stator.core.metering.MetricHistory;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides in which steps a process reads the state of all its replicas. A reading takes the time of
- * the shards, so a process with many replicas skips steps. It skips none until a new condition has
- * ended or raised its alarm: the last reading counts as true until the next one.
+ * the shards, so a process with many replicas skips steps. It skips none for the waiting time after
+ * a condition has come or gone, since the last reading counts as true until the next one.
  */
 final class ReadingPace {
     /** After a reading, one step is skipped for each so many replicas. */
@@ -41,15 +42,14 @@ final class ReadingPace {
         Set<Cause> before = causes;
         causes =
                 conditions.stream()
+                        .filter(each -> !each.isCovered())
                         .map(each -> new Cause(each.kind(), each.subject()))
                         .collect(Collectors.toSet());
-        long stepsOfNew =
-                causes.stream()
-                        .filter(cause -> !before.contains(cause))
+        stepsToConfirm =
+                Stream.concat(before.stream(), causes.stream())
+                        .filter(cause -> before.contains(cause) != causes.contains(cause))
                         .mapToLong(Cause::steps)
-                        .max()
-                        .orElse(0);
-        stepsToConfirm = causes.isEmpty() ? 0 : Math.max(stepsToConfirm, stepsOfNew);
+                        .reduce(stepsToConfirm, Math::max);
         // Another alarm may have hidden a cause, whose time then begins anew.
         stepsToSkip =
                 causes.stream()

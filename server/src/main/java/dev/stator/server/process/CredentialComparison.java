@@ -91,7 +91,17 @@ final class CredentialComparison {
                                         "; another on ",
                                         "one version of the credentials is in force on ",
                                         ""));
-        return List.of(new Condition(AlarmKind.CREDENTIALS_DIFFER, "routers", message));
+        // Each rollout is a cause of its own, so two in a row do not add up.
+        List<String> pairs =
+                versions.keySet().stream()
+                        .filter(other -> !other.equals(stretched))
+                        .map(other ->
+                                other.compareTo(stretched) < 0
+                                        ? other + " " + stretched
+                                        : stretched + " " + other)
+                        .toList();
+        return List.of(
+                new Condition(AlarmKind.CREDENTIALS_DIFFER, "routers", message).withCauses(pairs));
     }
 
     private void tell(String digest, List<ClusterNode> routers, long nowNanos) {

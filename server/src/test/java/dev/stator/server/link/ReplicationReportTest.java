@@ -3,13 +3,17 @@ package dev.stator.server.link;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.alarms.Alarm;
+import dev.stator.core.alarms.AlarmBook;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.global.ReplicationStatus;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.server.metrics.Scrape;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,8 +65,67 @@ class ReplicationReportTest {
         List<Condition> found =
                 report(state, latencyMillis, hasDiffered, isOverdue).conditions(link(link));
 
-        assertThat(found.stream().map(each -> each.kind().title()).collect(Collectors.joining(" ")))
+        assertThat(
+                        found.stream()
+                                .filter(each -> !each.isCovered())
+                                .map(each -> each.kind().title())
+                                .collect(Collectors.joining(" ")))
                 .isEqualTo(alarms);
+    }
+
+    /** Returns the names of the alarms that fire within five minutes. */
+    private static List<String> fired(IntFunction<List<Condition>> conditions) {
+        AlarmBook book = new AlarmBook();
+        return IntStream.range(0, 300)
+                .boxed()
+                .flatMap(second ->
+                        book.update(conditions.apply(second), 0, second * 1_000L).stream())
+                .map(Alarm::name)
+                .distinct()
+                .toList();
+    }
+
+    private static List<Condition> conditions(String link, State state, long latencySeconds) {
+        return report(state, latencySeconds * 1_000, false, false).conditions(link(link));
+    }
+
+    @Test
+    void aLinkThatLosesOnlyLargeCallsStopsReplication() {
+        assertThat(
+                        fired(second ->
+                                conditions(second % 5 < 2 ? "down" : "up", State.FAILING, second)))
+                .containsExactly("ReplicationStopped");
+    }
+
+    @Test
+    void aTableThatIsBehindThroughBriefFaultsOfSeveralKindsFires() {
+        assertThat(
+                        fired(second ->
+                                switch (second % 5) {
+                                    case 0 -> conditions("down", State.ACTIVE, second);
+                                    case 1, 2 -> conditions("up", State.FAILING, second);
+                                    default -> conditions("up", State.ACTIVE, second);
+                                }))
+                .containsExactly("ReplicationBehind");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "down,25,''",
+        "down,59,RegionUnreachable",
+        "down,200,RegionUnreachable",
+        "paused,59,''",
+        "paused,200,ReplicationPaused"
+    })
+    void theEndOfAnOutageFiresNoAlarmOfATable(String link, int seconds, String alarms) {
+        List<String> fired =
+                fired(second -> {
+                    String now = second >= 1 && second <= seconds ? link : "up";
+                    State state = second <= seconds + 10 ? State.UNREACHABLE : State.ACTIVE;
+                    return conditions(now, state, second <= seconds + 25 ? second : 0);
+                });
+
+        assertThat(String.join(" ", fired)).isEqualTo(alarms);
     }
 
     @Test

@@ -50,9 +50,15 @@ class ReadingPaceTest {
     }
 
     @Test
-    void stepsAreSkippedAsSoonAsAllIsWell() {
-        watch(40_000, 80, second -> second == 0);
-        assertThat(readings).containsExactly(0, 10, 40, 70);
+    void stepsAreSkippedOnceAllHasBeenWellForTheWaitingTime() {
+        watch(40_000, 140, second -> second == 0);
+        assertThat(readings).containsExactly(0, 10, 20, 30, 40, 50, 60, 70, 100, 130);
+    }
+
+    @Test
+    void aConditionThatComesAndGoesRaisesItsAlarm() {
+        watch(150_000, 100, second -> second % 70 < 50);
+        assertThat(announcements).startsWith(70);
     }
 
     @Test

@@ -58,11 +58,18 @@ class CredentialComparisonTest {
         assertThat(run(200, "", "", "")).isEmpty();
         assertThat(run(90, "new", "", "")).isEmpty();
         assertThat(run(2, "new", "new", "new")).isEmpty();
-        assertThat(run(110, "new", "new", "")).isEmpty();
-        assertThat(run(20, "new", "new", ""))
+        assertThat(run(110, "newer", "newer", "new")).isEmpty();
+        assertThat(run(20, "newer", "newer", "new"))
                 .containsExactly(
                         "one version of the credentials is in force on a, b; another on c");
-        assertThat(run(40, "new", "new")).isEmpty();
+        assertThat(run(40, "newer", "newer")).isEmpty();
         assertThat(sent).doesNotContain("new");
+    }
+
+    @Test
+    void aDifferenceThatComesAndGoesRaisesTheAlarm() {
+        assertThat(run(90, "new", "new", "old")).isEmpty();
+        assertThat(run(10, "new", "new", "new")).isEmpty();
+        assertThat(run(30, "new", "new", "old")).hasSize(1);
     }
 }
