@@ -5,22 +5,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Another region with which this one may share global tables: an entry of the key {@code peers}.
  *
  * @param secret never printed
+ * @param secondSecret accepted in the calls of that region too; never printed
  * @param accounts empty for all, which only the regions of one process allow each other
  */
 public record PeerEntry(
         String region,
         List<URI> endpoints,
         String secret,
+        Optional<String> secondSecret,
         List<String> accounts,
         Optional<Path> authority) {
     private static final int PEERS_MAX = 16;
     private static final int ENDPOINTS_MAX = 16;
     private static final int SECRET_LENGTH_MIN = 32;
+    private static final String REUSED =
+            "is that of another region, which could then act as this one";
 
     private static final NestedKey<String> REGION =
             NestedKey.text("region", RegionNames::region, "The key 'region' of the other cluster.");
@@ -33,7 +38,13 @@ public record PeerEntry(
             NestedKey.text(
                     "secret",
                     CredentialsFile.SECRET_FORM.andThen(PeerEntry::secretOf),
-                    "Signs the calls and answers between the two regions, so both must have the same. It has 32 to 256 characters; 'openssl rand -hex 32' creates one.");
+                    "Signs the calls and answers between the two regions, so both must have the same, except while you change it. It has 32 to 256 characters; 'openssl rand -hex 32' creates one.");
+    private static final NestedKey<Optional<String>> SECOND_SECRET =
+            NestedKey.text(
+                            "secondSecret",
+                            CredentialsFile.SECRET_FORM.andThen(PeerEntry::secretOf),
+                            "Another secret with which that region may sign its calls, while you change the secret. It has the same form. This region signs no call with it.")
+                    .optional();
     private static final NestedKey<List<String>> ACCOUNTS =
             NestedKey.words(
                     "accounts",
@@ -44,7 +55,8 @@ public record PeerEntry(
                             "authority",
                             "A PEM file with the certificate authorities to trust for these endpoints, in place of Java's. It is read at the start.")
                     .optional();
-    static final List<NestedKey<?>> KEYS = List.of(REGION, ENDPOINTS, SECRET, ACCOUNTS, AUTHORITY);
+    static final List<NestedKey<?>> KEYS =
+            List.of(REGION, ENDPOINTS, SECRET, SECOND_SECRET, ACCOUNTS, AUTHORITY);
 
     static Optional<List<PeerEntry>> read(ConfigSection top, String key) {
         List<PeerEntry> all = new ArrayList<>();
@@ -55,15 +67,17 @@ public record PeerEntry(
                             REGION.in(section),
                             ENDPOINTS.in(section),
                             SECRET.in(section),
+                            SECOND_SECRET.in(section),
                             ACCOUNTS.in(section),
                             AUTHORITY.in(section));
             if (all.stream().anyMatch(other -> other.region.equals(entry.region))) {
                 throw section.refuse(REGION.key(), entry.region + " is listed twice");
             }
-            if (all.stream().anyMatch(other -> other.secret.equals(entry.secret))) {
-                throw section.refuse(
-                        SECRET.key(),
-                        "is that of another region, which could then act as this one");
+            if (isSecretOfAny(entry.secret, all)) {
+                throw section.refuse(SECRET.key(), REUSED);
+            }
+            if (entry.secondSecret.filter(second -> isSecretOfAny(second, all)).isPresent()) {
+                throw section.refuse(SECOND_SECRET.key(), REUSED);
             }
             if (entry.authority.isPresent()
                     && entry.endpoints.stream().anyMatch(url -> url.getScheme().equals("http"))) {
@@ -72,6 +86,10 @@ public record PeerEntry(
             all.add(entry);
         }
         return all.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(all));
+    }
+
+    private static boolean isSecretOfAny(String secret, List<PeerEntry> entries) {
+        return entries.stream().anyMatch(entry -> entry.acceptedSecrets().contains(secret));
     }
 
     private static List<URI> endpointsOf(List<String> words) {
@@ -91,6 +109,11 @@ public record PeerEntry(
             throw new ConfigException("has fewer than " + SECRET_LENGTH_MIN + " characters");
         }
         return text;
+    }
+
+    /** Returns the secrets with which that region may sign its calls, {@link #secret} first. */
+    public List<String> acceptedSecrets() {
+        return Stream.concat(Stream.of(secret), secondSecret.stream()).toList();
     }
 
     /** The cluster's own accounts are no numbers, and are never allowed. */

@@ -57,6 +57,7 @@ record RegionPlan(
                                                         other,
                                                         List.of(),
                                                         secret,
+                                                        Optional.empty(),
                                                         List.of(),
                                                         Optional.empty()))
                                         .toList()))

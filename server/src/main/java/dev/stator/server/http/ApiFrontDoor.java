@@ -289,7 +289,7 @@ final class ApiFrontDoor {
                     LinkDoor.decode(body, exchange.reservation(), exchange.memory().maxBytes());
             ApiCall call =
                     new ApiCall(
-                            new PeerRequest(reply.peer().key().fromRegion(), read),
+                            new PeerRequest(reply.key().fromRegion(), read),
                             reply.callerOf(read),
                             exchange);
             var _ =

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,20 +55,21 @@ final class LinkDoor {
     /**
      * A call whose signature is right. It writes the answer.
      *
+     * @param key the one that has verified the call; the caller knows no other
      * @param account the one whose turns and memory the peer takes
      * @param isCurrent false if it must get an empty answer, which only tells the clock
      */
-    record Reply(PeerAccess peer, String account, String authorization, boolean isCurrent) {
+    record Reply(
+            PeerAccess peer, PeerKey key, String account, String authorization, boolean isCurrent) {
         Response of(RequestId id, byte[] body) {
             String time = Long.toString(System.currentTimeMillis());
             return new Response(HttpResponseStatus.OK, id, Unpooled.wrappedBuffer(body))
                     .with(TIME, ascii(time))
-                    .with(SIGNATURE, ascii(peer.key().signAnswer(authorization, time, body)));
+                    .with(SIGNATURE, ascii(key.signAnswer(authorization, time, body)));
         }
 
         /** Returns who makes the call, or throws if its account is not the peer's. */
         CallerIdentity callerOf(PeerCall<?> call) {
-            PeerKey key = peer.key();
             if (!peer.allows().test(call.target().accountId())) {
                 throw new ApiException(
                         new ApiError.AccessDenied(
@@ -81,7 +83,7 @@ final class LinkDoor {
     LinkDoor(List<PeerAccess> accesses) {
         for (PeerAccess access : accesses) {
             String account = Long.toString(FIRST_ACCOUNT + peers.size());
-            peers.put(access.key().id(), new Peer(access, account));
+            peers.put(access.keys().getFirst().id(), new Peer(access, account));
         }
     }
 
@@ -104,12 +106,23 @@ final class LinkDoor {
         if (peer == null) {
             throw new ApiException(NO_PEER);
         }
-        Duration age = Duration.between(peer.access.key().verify(message), Instant.now());
-        return new Reply(
-                peer.access,
-                peer.account,
-                request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
-                age.abs().compareTo(PeerKey.VALIDITY) <= 0);
+        Iterator<PeerKey> keys = peer.access.keys().iterator();
+        while (true) {
+            PeerKey key = keys.next();
+            try {
+                Duration age = Duration.between(key.verify(message), Instant.now());
+                return new Reply(
+                        peer.access,
+                        key,
+                        peer.account,
+                        request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+                        age.abs().compareTo(PeerKey.VALIDITY) <= 0);
+            } catch (ApiException refused) {
+                if (!keys.hasNext()) {
+                    throw refused;
+                }
+            }
+        }
     }
 
     /** No call takes the entire budget, so that any valid one can be served. */

@@ -1,6 +1,7 @@
 package dev.stator.server.http;
 
 import dev.stator.server.auth.PeerKey;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -8,8 +9,9 @@ import java.util.function.Supplier;
 /**
  * What one other region may ask of a region behind this port.
  *
+ * @param keys one for each secret that is accepted, at least one. All have the same ID
  * @param allows tests an account
  * @param gate returns what completes if a call may pass now, and else fails with an ApiException
  */
 public record PeerAccess(
-        PeerKey key, Predicate<String> allows, Supplier<CompletableFuture<?>> gate) {}
+        List<PeerKey> keys, Predicate<String> allows, Supplier<CompletableFuture<?>> gate) {}

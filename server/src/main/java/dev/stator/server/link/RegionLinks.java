@@ -116,9 +116,15 @@ public final class RegionLinks implements AutoCloseable {
         return peers.stream()
                 .map(peer ->
                         new PeerAccess(
-                                new PeerKey(peer.region(), region, peer.secret()),
+                                keysOfCallsFrom(peer),
                                 peer::allows,
                                 () -> gate.pass(peer.region())))
+                .toList();
+    }
+
+    private List<PeerKey> keysOfCallsFrom(PeerEntry peer) {
+        return peer.acceptedSecrets().stream()
+                .map(secret -> new PeerKey(peer.region(), region, secret))
                 .toList();
     }
 

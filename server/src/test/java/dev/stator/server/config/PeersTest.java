@@ -17,8 +17,8 @@ class PeersTest {
             """
             region: us-east-1
             peers:
-              - {region: eu-west-1, endpoints: ['http://a:1', 'https://b/'], secret: %s, accounts: [111122223333]}
-              - {region: ap-south-1, endpoints: 'https://c', secret: %<s-other, accounts: [444455556666]}
+              - {region: eu-west-1, endpoints: ['http://a:1', 'https://b/'], secret: %s, secondSecret: %<s-next, accounts: [111122223333]}
+              - {region: ap-south-1, endpoints: 'https://c', secret: %<s-other, secondSecret: %<s-last, accounts: [444455556666]}
             """
                     .formatted(SECRET);
 
@@ -33,6 +33,8 @@ class PeersTest {
         assertThat(settings.get(Setting.PEERS))
                 .map(peer -> peer.allows("111122223333"))
                 .containsExactly(true, false);
+        assertThat(settings.get(Setting.PEERS).getFirst().acceptedSecrets())
+                .containsExactly(SECRET, SECRET + "-next");
         assertThat(settings.withoutSecrets())
                 .contains("eu-west-1: [http://a:1, https://b/]")
                 .doesNotContain(SECRET);
@@ -40,7 +42,14 @@ class PeersTest {
 
     @Test
     void theRegionsOfOneProcessDoNotShareTheSystemAccount() {
-        PeerEntry peer = new PeerEntry("eu-west-1", List.of(), SECRET, List.of(), Optional.empty());
+        PeerEntry peer =
+                new PeerEntry(
+                        "eu-west-1",
+                        List.of(),
+                        SECRET,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty());
 
         assertThat(List.of("111122223333", SystemAccount.ID))
                 .map(peer::allows)
@@ -59,6 +68,10 @@ class PeersTest {
                     eu-west-1         | us-east-1          | peers: lists this cluster's own region
                     ap-south-1        | eu-west-1          | peers[1].region: eu-west-1 is listed twice
                     -other            | ''                 | peers[1].secret: is that of another region
+                    -other            | -next              | peers[1].secret: is that of another region
+                    -last             | ''                 | peers[1].secondSecret: is that of another region
+                    -last             | -next              | peers[1].secondSecret: is that of another region
+                    cdef-next         | ''                 | peers[0].secondSecret: has fewer than 32 characters
                     cdef,             | ,                  | peers[0].secret: has fewer than 32 characters
                     http://a:1        | a:1                | peers[0].endpoints: expected a URL
                     http://a:1        | http://u:p@a       | without a user and a path

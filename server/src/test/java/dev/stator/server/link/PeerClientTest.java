@@ -71,6 +71,7 @@ class PeerClientTest {
     private final List<AutoCloseable> parts = new ArrayList<>();
     private final Queue<ApiCall> handled = new ConcurrentLinkedQueue<>();
     private volatile CompletableFuture<?> gateOfDoor = OPEN;
+    private List<PeerKey> keysOfDoor = List.of(KEY);
 
     @AfterEach
     void close() throws Exception {
@@ -99,7 +100,9 @@ class PeerClientTest {
                                 HttpServerConfig.Timeouts.DEFAULT,
                                 Optional.empty(),
                                 new BrowserAccess(WebOrigins.ANY, _ -> true),
-                                List.of(new PeerAccess(KEY, ACCOUNT::equals, () -> gateOfDoor)),
+                                List.of(
+                                        new PeerAccess(
+                                                keysOfDoor, ACCOUNT::equals, () -> gateOfDoor)),
                                 () -> Sessions.NONE,
                                 AuditLog.OFF),
                         tls,
@@ -209,6 +212,53 @@ class PeerClientTest {
         assertThat(ask(client).toString()).contains("it refuses the key");
         assertThat(client.problem()).isPresent();
         assertThat(handled).isEmpty();
+    }
+
+    /** Each side lists its secret, and then its second one. */
+    @ParameterizedTest
+    @CsvSource({"old,old new", "old new,new old", "new old,new"})
+    void callsPassBothWaysWhileOneSideIsAStepAheadInAChangeOfTheSecret(String behind, String ahead)
+            throws IOException {
+        for (String ofDoor : List.of(behind, ahead)) {
+            keysOfDoor = keys(ofDoor);
+            URI door = door();
+            for (String ofClient : List.of(behind, ahead, behind)) {
+                PeerClient client = client(keys(ofClient).getFirst(), Optional.empty(), door);
+
+                assertThat(ask(client)).isEqualTo(ANSWER);
+                assertThat(client.failures()).isZero();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old,new", "guess,new old"})
+    void aSecretThatIsRemovedOrWasNeverListedIsRefused(String ofClient, String ofDoor)
+            throws IOException {
+        keysOfDoor = keys(ofDoor);
+
+        assertThat(ask(client(keys(ofClient).getFirst(), Optional.empty(), door())).toString())
+                .contains("it refuses the key");
+        assertThat(handled).isEmpty();
+    }
+
+    @Test
+    void errorsAndTheClockAreSignedWithTheSecondSecretToo() throws IOException {
+        keysOfDoor = List.of(keys("new").getFirst(), KEY);
+        URI door = door();
+        byte[] body = LinkCodec.encode(CALL);
+        Map<String, String> expired = KEY.sign(door.getAuthority(), body, Instant.EPOCH);
+        var answer = post(door.resolve(PeerKey.PATH), expired, body);
+
+        assertThat(KEY.verifyAnswer(expired, answer.headers(), answer.body())).isPresent();
+        assertThat(begin(client(door), callOf("999999999999")).join())
+                .isInstanceOf(ApiError.AccessDenied.class);
+    }
+
+    private static List<PeerKey> keys(String secrets) {
+        return Stream.of(secrets.split(" "))
+                .map(secret -> new PeerKey(EAST, WEST, secret))
+                .toList();
     }
 
     @Test
