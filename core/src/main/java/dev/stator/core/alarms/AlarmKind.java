@@ -246,6 +246,13 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
                     "Another region does not answer, or refuses this one. Both regions keep serving, and the writes to global tables wait.",
                     "The alarm names the cause, and the log the endpoint. Repair that region or the network, or correct `peers`. The regions then catch up by themselves.",
                     List.of("a call of the region … failed at"))),
+    REGION_CLOCKS_DIFFER(
+            "RegionClocksDiffer",
+            Severity.WARNING,
+            10,
+            new Help(
+                    "The clock of another region differs from this node's by more than 1 s. The clocks decide between conflicting writes to a global table, so an earlier write can win over a later one.",
+                    "Check the time synchronization on the nodes of both regions, and correct the wrong clock. Until then, write each item in one region only. Afterwards, check the items that several regions wrote meanwhile.")),
     REPLICATION_PAUSED(
             "ReplicationPaused",
             Severity.WARNING,

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -90,6 +91,7 @@ final class PeerClient implements AutoCloseable {
     private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
     private long failures;
     private @Nullable Problem problem;
+    private volatile @Nullable PeerClock clock;
 
     /** Why the last attempt has brought no authentic answer. */
     record Problem(String cause, long atNanos) {}
@@ -282,10 +284,12 @@ final class PeerClient implements AutoCloseable {
                         endpoint.url.getRawAuthority(),
                         body,
                         Instant.ofEpochMilli(monotonicMillis() + endpoint.offsetMillis));
+        long sentMillis = monotonicMillis();
         return connection.post(
                 headers,
                 ClientConnection.Upload.of(body),
                 (status, head, in) -> {
+                    long receivedMillis = monotonicMillis();
                     int length = head.getInt(HttpHeaderNames.CONTENT_LENGTH, LinkCodec.BYTES_MAX);
                     try {
                         held.take(answerMemory, Math.min(length, memoryBytesEach));
@@ -294,10 +298,11 @@ final class PeerClient implements AutoCloseable {
                         throw new InterruptedIOException();
                     }
                     byte[] answer = in.readAllBytes();
-                    endpoint.offsetMillis =
+                    long peerMillis =
                             key.verifyAnswer(headers, head, answer)
-                                            .orElseThrow(() -> new Unsigned(status, answer))
-                                    - monotonicMillis();
+                                    .orElseThrow(() -> new Unsigned(status, answer));
+                    endpoint.offsetMillis = peerMillis - receivedMillis;
+                    clock = new PeerClock(peerMillis, sentMillis, receivedMillis);
                     return answer;
                 });
     }
@@ -359,6 +364,14 @@ final class PeerClient implements AutoCloseable {
 
     synchronized Optional<Problem> problem() {
         return Optional.ofNullable(problem);
+    }
+
+    /** Returns how far the region's clock is ahead at least; empty without a recent answer. */
+    OptionalLong clockOffsetMillis() {
+        PeerClock last = clock;
+        return last == null
+                ? OptionalLong.empty()
+                : last.offsetMillis(System.currentTimeMillis(), monotonicMillis());
     }
 
     /** Counts the attempts that have brought no authentic answer. */

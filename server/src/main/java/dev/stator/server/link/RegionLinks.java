@@ -212,7 +212,8 @@ public final class RegionLinks implements AutoCloseable {
                                 gate.isPaused(peer),
                                 client.problem(),
                                 client.failures(),
-                                client.heldBytes())));
+                                client.heldBytes(),
+                                client.clockOffsetMillis())));
         return all;
     }
 

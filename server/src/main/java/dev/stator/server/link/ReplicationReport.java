@@ -11,8 +11,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 record ReplicationReport(String region, List<ReplicationStatus> tables, long heldBytes) {
     static final int TABLES_MAX = 1_000;
     private static final long BEHIND_MILLIS = 60_000;
+    private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000;
     private static final double MILLIS_PER_SECOND = 1e3;
 
     /** An older failure is the last word of a process that has stopped calling. */
@@ -30,7 +33,8 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
             boolean isPaused,
             Optional<PeerClient.Problem> problem,
             long failures,
-            long heldBytes) {}
+            long heldBytes,
+            OptionalLong clockOffsetMillis) {}
 
     /** Of too many tables, those that are furthest behind have metrics. */
     void addTo(Scrape all, List<LinkState> links) {
@@ -40,6 +44,11 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
         for (LinkState link : links) {
             all.add(Metric.LINK_PAUSED, link.isPaused, link.peer);
             all.add(Metric.LINK_FAILURES, link.failures, link.peer);
+            link.clockOffsetMillis.ifPresent(millis ->
+                    all.add(
+                            Metric.LINK_CLOCK_OFFSET_SECONDS,
+                            millis / MILLIS_PER_SECOND,
+                            link.peer));
         }
         tables.stream()
                 .sorted(Comparator.comparingLong(ReplicationStatus::latencyMillis).reversed())
@@ -65,6 +74,7 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
         Set<String> paused = new HashSet<>();
         Map<String, List<Condition.Key>> covers = new HashMap<>();
         for (LinkState link : links) {
+            clockOf(link).ifPresent(all::add);
             Optional<PeerClient.Problem> problem =
                     link.problem.filter(it -> System.nanoTime() - it.atNanos() < PROBLEM_NANOS);
             if (link.isPaused) {
@@ -115,6 +125,24 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
             covers.add(delay.key());
         }
         return covered;
+    }
+
+    private Optional<Condition> clockOf(LinkState link) {
+        long offsetMillis = link.clockOffsetMillis.orElse(0);
+        if (Math.abs(offsetMillis) <= CLOCK_OFFSET_MILLIS_MAX) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Condition(
+                        AlarmKind.REGION_CLOCKS_DIFFER,
+                        "region " + link.peer,
+                        String.format(
+                                Locale.ROOT,
+                                "the clock of %s is %.1f s %s that of %s",
+                                link.peer,
+                                Math.abs(offsetMillis) / MILLIS_PER_SECOND,
+                                offsetMillis > 0 ? "ahead of" : "behind",
+                                region)));
     }
 
     private Condition ofLink(AlarmKind kind, LinkState link, String fact) {

@@ -214,6 +214,10 @@ public enum Metric {
             COUNTER,
             "stator_link_failures_total{receiving_region}",
             "Attempts to call another region that got no signed answer."),
+    LINK_CLOCK_OFFSET_SECONDS(
+            GAUGE,
+            "stator_link_clock_offset_seconds{receiving_region}",
+            "How far another region's clock is at least ahead of this process's; negative if it is behind. It is absent after a minute without a signed answer."),
     INDEX_LAG_SECONDS(
             GAUGE,
             "stator_index_lag_seconds{account,table,index}",

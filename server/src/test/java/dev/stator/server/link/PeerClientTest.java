@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -382,6 +383,28 @@ class PeerClientTest {
         assertThat(calls).hasValue(3);
     }
 
+    @Test
+    void eachSignedAnswerMeasuresTheRegionsClock() throws IOException {
+        AtomicLong aheadMillis = new AtomicLong();
+        PeerClient client =
+                client(
+                        mock((exchange, authorization) -> {
+                            String time =
+                                    Long.toString(System.currentTimeMillis() + aheadMillis.get());
+                            byte[] body = LinkCodec.encode(ANSWER);
+                            reply(exchange, time, KEY.signAnswer(authorization, time, body), body);
+                        }));
+        assertThat(client.clockOffsetMillis()).isEmpty();
+
+        for (long minutes : List.of(60L, -60L, 0L)) {
+            aheadMillis.set(TimeUnit.MINUTES.toMillis(minutes));
+            ask(client);
+
+            assertThat(Math.round(client.clockOffsetMillis().orElseThrow() / 60_000.0))
+                    .isEqualTo(minutes);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"secret", "body", "time", "call"})
     void anAnswerIsRefusedIfItsSignatureIsOfAnother(String part) throws IOException {
@@ -396,8 +419,10 @@ class PeerClientTest {
                                     part.equals("body") ? LinkCodec.encode(ANSWER) : removed);
                     reply(exchange, "1", signature, removed);
                 });
+        PeerClient client = client(forger);
 
-        assertThat(ask(client(forger))).isEqualTo(unreachable("its answer has a wrong signature"));
+        assertThat(ask(client)).isEqualTo(unreachable("its answer has a wrong signature"));
+        assertThat(client.clockOffsetMillis()).isEmpty();
     }
 
     @Test

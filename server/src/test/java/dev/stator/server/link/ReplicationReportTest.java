@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.alarms.Alarm;
 import dev.stator.core.alarms.AlarmBook;
+import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.global.ReplicationStatus;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.server.metrics.Scrape;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,7 +44,8 @@ class ReplicationReportTest {
                 Optional.of(new PeerClient.Problem("TLS fails", System.nanoTime()))
                         .filter(_ -> link.equals("down"));
         return List.of(
-                new ReplicationReport.LinkState("eu-west-1", link.equals("paused"), problem, 0, 0));
+                new ReplicationReport.LinkState(
+                        "eu-west-1", link.equals("paused"), problem, 0, 0, OptionalLong.empty()));
     }
 
     @ParameterizedTest
@@ -126,6 +129,43 @@ class ReplicationReportTest {
                 });
 
         assertThat(String.join(" ", fired)).isEqualTo(alarms);
+    }
+
+    private static List<ReplicationReport.LinkState> linkWithOffset(long millis) {
+        return List.of(
+                new ReplicationReport.LinkState(
+                        "eu-west-1", false, Optional.empty(), 0, 0, OptionalLong.of(millis)));
+    }
+
+    @Test
+    void clocksThatDifferByMoreThanASecondRaiseAnAlarm() {
+        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), 0);
+
+        assertThat(report.conditions(linkWithOffset(1_000))).isEmpty();
+        assertThat(report.conditions(linkWithOffset(-1_000))).isEmpty();
+        assertThat(report.conditions(linkWithOffset(1_001)))
+                .singleElement()
+                .asString()
+                .contains("the clock of eu-west-1 is 1.0 s ahead of that of us-east-1");
+        assertThat(report.conditions(linkWithOffset(-2_500)))
+                .containsExactly(
+                        new Condition(
+                                AlarmKind.REGION_CLOCKS_DIFFER,
+                                "region eu-west-1",
+                                "the clock of eu-west-1 is 2.5 s behind that of us-east-1"));
+    }
+
+    @Test
+    void theOffsetOfAClockHasASampleOnlyWhileItIsKnown() {
+        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), 0);
+        Scrape known = new Scrape();
+        Scrape unknown = new Scrape();
+        report.addTo(known, linkWithOffset(-2_500));
+        report.addTo(unknown, link("up"));
+
+        assertThat(new String(known.text(), UTF_8))
+                .contains("stator_link_clock_offset_seconds{receiving_region=\"eu-west-1\"} -2.5");
+        assertThat(new String(unknown.text(), UTF_8)).doesNotContain("clock_offset_seconds{");
     }
 
     @Test
