@@ -89,6 +89,24 @@ interface RegionReplica {
   AccountId: string;
   TableName: string;
   ArrivedUpTo?: string;
+  Incomplete: boolean;
+}
+
+interface AcceptedRemoval {
+  Account: string;
+  Table: string;
+}
+
+interface MissingWrites {
+  Writes: Array<MissingWrite>;
+  Next?: string;
+}
+
+interface MissingWrite {
+  Key: Record<string, string>;
+  Deleted: boolean;
+  Written?: string;
+  Outcome: 'WINS' | 'LOSES' | 'UNDECIDED';
 }
 
 interface Scrubs {
@@ -510,6 +528,9 @@ interface ConsultedKey {
 interface Replication {
   Tables: Array<ReplicatedTable>;
   LastTable?: string;
+  Ended: Array<EndedTable>;
+  Removed: Array<RemovedReplica>;
+  Lost: Array<LostReplica>;
 }
 
 interface ReplicatedTable {
@@ -523,7 +544,7 @@ interface ReplicatedTable {
   Peers: Array<PeerRegion>;
 }
 
-interface PeerRegion {
+interface PeerRegion extends Lag {
   Region: string;
   State: 'STARTING' | 'SEEDING' | 'CATCHING_UP' | 'ACTIVE' | 'UNREACHABLE' | 'MISSING' | 'REFUSED' | 'FAILING' | 'NOT_RUNNING' | 'PAUSED';
   Cause?: string;
@@ -550,6 +571,34 @@ interface Copy {
   Region: string;
   Deleted: boolean;
   Checksum: string;
+}
+
+interface Lag {
+  StalenessMillis?: number;
+  Stale: boolean;
+  CaughtUp: boolean;
+}
+
+interface EndedTable {
+  Account: string;
+  Table: string;
+  EndedBy?: string;
+  Incomplete: boolean;
+}
+
+interface RemovedReplica {
+  Account: string;
+  Table: string;
+  Region: string;
+  Since: string;
+  KeepsVersions: boolean;
+  RemovedHere: boolean;
+}
+
+interface LostReplica {
+  Account: string;
+  Table: string;
+  Region: string;
 }
 
 interface Verification {
@@ -588,6 +637,8 @@ interface OperatorCallAnswers {
   ListPartitions: Partitions;
   DescribeHeat: Heat;
   RemoveRegion: RegionReplicas;
+  AcceptRemoval: AcceptedRemoval;
+  ReconcileRegion: MissingWrites;
   ListScrubs: Scrubs;
   DescribeAvailability: Availability;
   DescribeDiagnostics: Diagnostics;

@@ -25,7 +25,14 @@ class GlobalHistoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6, REGION_FENCED", "9, REGION_REMOVED"})
+    @CsvSource({
+        "6, REGION_FENCED",
+        "7, CAUGHT_UP_CHECKED",
+        "8, DELETIONS_CROSSED",
+        "10, RESTORE_TOLD",
+        "11, DUPLICATE_REFUSED",
+        "14, WRITES_RECONCILED"
+    })
     void regionsConvergeAfterAnIncident(long offset, RareEvent event) {
         Verdict verdict = run(offset, SHORT);
 
@@ -44,7 +51,10 @@ class GlobalHistoryTest {
         "EXPIRE_WITH_NEW_VERSION, 0",
         "PURGE_EARLY, 0",
         "PASS_THE_FENCE, 0",
-        "HIDE_TRIMMED_RECORDS, 1"
+        "HIDE_TRIMMED_RECORDS, 1",
+        "OVERSTATE_ARRIVALS, 9",
+        "ADMIT_ANY_TERM, 10",
+        "ADMIT_ANY_TERM, 11"
     })
     void aPlantedBugIsCaught(PlantedBug bug, long offset) {
         assertThat(run(offset, SHORT.withFaults(List.of()).withBug(bug)).violations())

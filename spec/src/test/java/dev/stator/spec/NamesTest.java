@@ -48,6 +48,7 @@ class NamesTest {
                     "dev.stator.core.wire.",
                     "dev.stator.core.global.",
                     "dev.stator.core.operations.tables.",
+                    "dev.stator.core.operations.global.",
                     "dev.stator.model.table.",
                     "dev.stator.storage.archive.fold.",
                     "dev.stator.storage.archive.spool.",
@@ -69,7 +70,10 @@ class NamesTest {
                     "Clocks",
                     "Spooling",
                     "Healing",
-                    "Global");
+                    "Global",
+                    "Leaving",
+                    "Admitting",
+                    "CatchingUp");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");

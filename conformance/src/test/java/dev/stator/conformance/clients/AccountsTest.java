@@ -305,6 +305,8 @@ class AccountsTest {
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'
                     ReplaceNode    | {"NodeName":"x"}              | no node 'x'
                     RemoveRegion   | {"Region":"x","Confirmed":true} | not one of the other regions
+                    AcceptRemoval  | {"Account":"1","Table":"abc"} | not found
+                    ReconcileRegion | {"Region":"x","Account":"1","Table":"abc"} | not found
                     RestoreCluster | {"From":"s3://x"}             | neither a directory nor
                     ListJobs       | {}                            | "Jobs":[
                     ExplainAccess  | {"Principal":"ada","Operation":"ListTables","Request":"{}"} | "Decision":"ALLOWED"

@@ -173,7 +173,7 @@ class GlobalSettingsTest {
                         regions.admin(WEST, "remove-region", EAST)
                                 .contains("/shared: its writes have arrived up to 20"));
         regions.admin(EAST, "pause-replication");
-        assertThatThrownBy(() -> update(WEST, SHARED, it -> it.billingMode("PAY_PER_REQUEST")))
+        assertThatThrownBy(() -> regions.in(WEST).deleteTable(it -> it.tableName(SHARED)))
                 .hasMessageContaining("Region us-east-1 is unreachable");
 
         assertThat(regions.admin(WEST, "remove-region", EAST, "--yes"))

@@ -273,7 +273,28 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             60,
             new Help(
                     "A global table's writes do not reach a region, and its link is neither paused nor down.",
-                    "`stator admin replication` shows the state and the last error. FAILING: fix the cause that the error names. MISSING: that region has lost its replica. REFUSED: one of the regions was restored from old copies; export the items that only it has. In both cases, remove the region from the table and add it again. NOT_RUNNING: give every router the key `peers`.")),
+                    "`stator admin replication` shows the state and the last error. FAILING: fix the cause that the error names. MISSING: that region has lost its replica. REFUSED: one of the regions was restored from old copies. In both cases, remove that region and [bring it back](../operate/failover.md#come-back). NOT_RUNNING: give every router the key `peers`.")),
+    REGION_STALE(
+            "RegionStale",
+            Severity.WARNING,
+            10,
+            new Help(
+                    "This region may lack the writes that another region has taken in the last minute or more. With many global tables, the bound is [higher](../operate/regions.md#watch-and-verify).",
+                    "Run `stator admin replication` in that region, and repair its link to this one. Send clients that need recent items there.")),
+    REPLICATION_ENDED(
+            "ReplicationEnded",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "A global table has become regional because another region ran `remove-region`, or it has lost its other regions while it was being filled. Its writes reach no other region. Every router raises this alarm.",
+                    "Keep clients away, and [bring the region back](../operate/failover.md#come-back), which deletes the table. To keep it as a regional table, run `stator admin accept-removal`.")),
+    REGION_DUPLICATED(
+            "RegionDuplicated",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "Two clusters claim to be one region, for example a staging copy that has kept its `peers`. The one that does not answer at the other region's `endpoints` is refused. Both that one and the refusing region raise this alarm.",
+                    "Stop the copy, or take `peers` out of its configuration. If the refused cluster is the real one, correct `endpoints` in the other regions.")),
     REGIONS_DIFFERED(
             "RegionsDiffered",
             Severity.WARNING,

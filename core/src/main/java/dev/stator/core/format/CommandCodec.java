@@ -59,9 +59,9 @@ import java.util.SequencedMap;
  */
 public final class CommandCodec {
     /**
-     * No longer command may be proposed; logs, WALs and wires must carry this much in one piece. It
-     * is far above what one item takes, whose encoding is at most about three times its size (a
-     * list of sets that hold nothing but an empty string).
+     * No longer command of a client may be proposed, and a write of another region gets a quarter
+     * more. Logs, WALs and wires must carry that in one piece. An item's encoding can be five times
+     * its size (sets of large round numbers).
      */
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * disk in between.
  *
  * <p>In a global table an item has the {@link Version} of its timestamp and its own region. The
- * second format holds any other version.
+ * second format holds any other version. One without a region is of a table that was not global.
  *
  * <p>Either form is made from the other when it is first asked for. Owned by one thread.
  */
@@ -128,7 +128,12 @@ public final class StoredItem {
 
     /** Returns the item's version in a global table, whose replica here is in the given region. */
     public Version version(String ownRegion) {
-        return version != null ? version : new Version(timestampMicros, ownRegion, false);
+        if (version == null) {
+            return new Version(timestampMicros, ownRegion, false);
+        }
+        return version.region().isEmpty()
+                ? new Version(version.micros(), ownRegion, false)
+                : version;
     }
 
     /** Returns the same item with this version. */

@@ -7,7 +7,6 @@ import dev.stator.core.operations.global.ReadItemsRequest;
 import dev.stator.core.operations.global.ReadItemsRequest.ItemsPage;
 import dev.stator.core.wire.KeyVersion;
 import dev.stator.core.wire.LinkState;
-import dev.stator.core.wire.PeerCall.ApplyWrites;
 import dev.stator.core.wire.PeerCall.ListVersions;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.Version;
@@ -119,7 +118,7 @@ final class Comparison {
         readNanos = replica.context.port.nowNanos();
         replica.peers.forEach((id, third) -> thirdPolls.put(id, third.nextPoll()));
         thirdPolls.remove(peer.id());
-        if (kind.verifies()) {
+        if (kind.verifies() && replica.table().settings().former().keptRemoval().isEmpty()) {
             purgeable =
                     page.items().stream()
                             .filter(this::isPurgeable)
@@ -293,10 +292,7 @@ final class Comparison {
         if (items.isEmpty()) {
             then.run();
         } else {
-            peer.call(
-                    new ApplyWrites(peer.target, round, items, replacesEqual),
-                    _ -> proceed(then),
-                    this::fail);
+            peer.send(round, items, replacesEqual, _ -> proceed(then), this::fail);
         }
     }
 

@@ -1,13 +1,12 @@
 package dev.stator.core.global;
 
+import dev.stator.core.operations.global.KeyText;
 import dev.stator.core.wire.KeyVersion;
-import dev.stator.model.AttributeValue;
 import dev.stator.model.admin.ReplicationCall.Copy;
 import dev.stator.model.admin.ReplicationCall.Finding;
 import dev.stator.model.key.PlacementKey;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -80,17 +79,8 @@ final class Findings {
 
     private static String describe(PlacementKey key) {
         return key.values().stream()
-                .map(value -> Retries.cut(describe(value), KEY_CHARS_MAX))
+                .map(value -> Retries.cut(KeyText.of(value), KEY_CHARS_MAX))
+                .map(text -> text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?"))
                 .collect(Collectors.joining(", "));
-    }
-
-    private static String describe(AttributeValue value) {
-        return switch (value) {
-            case AttributeValue.S(String text) -> text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-            case AttributeValue.N number -> number.value().value().toPlainString();
-            case AttributeValue.B bytes ->
-                    Base64.getEncoder().encodeToString(bytes.value().unsafeArray());
-            default -> throw new IllegalStateException("a key is a scalar");
-        };
     }
 }

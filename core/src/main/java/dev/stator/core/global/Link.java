@@ -48,6 +48,7 @@ final class Link {
     private static final long IDLE_SAVE_MILLIS = 60_000;
 
     final PeerWatch peer;
+    final Introduction introduction;
 
     private final LocalReplica replica;
     private final FencedItem item;
@@ -71,6 +72,7 @@ final class Link {
     Link(LocalReplica replica, PeerWatch peer, String holder) {
         this.replica = replica;
         this.peer = peer;
+        introduction = new Introduction(replica, peer);
         item =
                 new FencedItem(
                         replica.context, ProgressStore.linkKey(replica.id, peer.id()), holder);
@@ -127,6 +129,7 @@ final class Link {
     /** Returns whether only new writes and the passing of time can give it work. */
     boolean isIdle() {
         return phase() == State.ACTIVE
+                && (peer.isAdmitted() || !peer.answers() || introduction.isDuplicate())
                 && state.pass().isEmpty()
                 && !isBusy()
                 && !hasSentSinceSave

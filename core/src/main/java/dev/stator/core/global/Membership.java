@@ -9,6 +9,7 @@ import dev.stator.core.operations.tables.GlobalChanges;
 import dev.stator.core.operations.tables.ReplicaChanges;
 import dev.stator.core.operations.tables.SharedTables;
 import dev.stator.core.routing.RouterLimits;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
@@ -17,6 +18,7 @@ import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.GlobalTable.Fault;
 import dev.stator.model.table.GlobalTable.Replica;
 import dev.stator.model.table.GlobalTable.Status;
 import dev.stator.model.table.TableDescriptor;
@@ -71,11 +73,17 @@ public final class Membership {
     private long lastWriteSaves = Long.MAX_VALUE;
 
     private boolean isChanging;
+    private boolean isDuplicate;
     private String lastWarning = "";
 
     public Membership(ConsumerPort port, Peers peers) {
         this.port = port;
         this.peers = peers;
+    }
+
+    /** Takes whether a peer knows another cluster as this region. */
+    void setDuplicate(boolean is) {
+        isDuplicate = is;
     }
 
     /**
@@ -90,15 +98,21 @@ public final class Membership {
         boolean isReady = state.isDefined() && table.status() == TableStatus.ACTIVE;
         List<ReplicaChange> changes = fromPeers(table, told);
         ReplicaChange end = new ReplicaChange.Remove(global.own().id());
+        Optional<Replica> remover =
+                global.peers().stream()
+                        .filter(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)
+                        .findFirst();
         if (global.own().status().isLeaving()) {
             if (table.status() == TableStatus.ACTIVE && leave(table, own, told)) {
                 changes.addFirst(end);
             }
-        } else if (global.peers().stream()
-                .anyMatch(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)) {
-            changes.add(end);
+        } else if (remover.isPresent()) {
+            changes.add(removal(global.own().id(), remover.get()));
         } else if (isReady && isSeeded(global, own, told)) {
             changes.add(new ReplicaChange.Mark(global.own().id(), Status.ACTIVE));
+        }
+        if (port.featureLevel() >= FeatureLevel.FAILBACK) {
+            changes.addAll(notes(global, told));
         }
         changes.stream()
                 .filter(change -> hasEffect(table, change))
@@ -109,6 +123,52 @@ public final class Membership {
         }
     }
 
+    private ReplicaChange removal(String id, Replica toldBy) {
+        return port.featureLevel() < FeatureLevel.FAILBACK
+                ? new ReplicaChange.Remove(id)
+                : new ReplicaChange.FollowRemoval(id, toldBy.region());
+    }
+
+    /** Returns what descriptions are to say of the replicas. Silence changes nothing. */
+    private List<ReplicaChange> notes(
+            GlobalTable global, Map<String, PeerAnswer.Description> told) {
+        List<ReplicaChange> notes = new ArrayList<>();
+        boolean isRefused = isDuplicate;
+        for (Replica peer : global.peers()) {
+            Optional<TableDescriptor> table = tableOf(peer, told);
+            if (table.isPresent()) {
+                GlobalTable theirs = globalOf(table.get());
+                // A replica that is still UPDATING has begun the last change at most.
+                long reached =
+                        theirs.intent() == null
+                                ? 0
+                                : Math.max(
+                                        table.get().status() == TableStatus.ACTIVE
+                                                ? theirs.generation()
+                                                : Math.min(
+                                                        theirs.generation(),
+                                                        peer.reachedGeneration()),
+                                        1);
+                notes.add(
+                        new ReplicaChange.Note(
+                                peer.id(),
+                                reached,
+                                global.round() > theirs.round() + 1 ? Fault.REFUSED : Fault.NONE));
+                isRefused |= theirs.round() > global.round() + 1;
+            } else if (told.get(peer.id()) instanceof PeerAnswer.Missing
+                    && peer.status() == Status.ACTIVE) {
+                notes.add(
+                        new ReplicaChange.Note(peer.id(), peer.reachedGeneration(), Fault.MISSING));
+            }
+        }
+        if (isRefused || told.size() == global.peers().size()) {
+            notes.add(
+                    new ReplicaChange.Note(
+                            global.own().id(), 0, isRefused ? Fault.REFUSED : Fault.NONE));
+        }
+        return notes;
+    }
+
     /** Returns what the peers' descriptions may call for. Removals come first. */
     private List<ReplicaChange> fromPeers(
             TableDescriptor table, Map<String, PeerAnswer.Description> told) {
@@ -117,7 +177,14 @@ public final class Membership {
         List<TableDescriptor> sources = new ArrayList<>();
         for (Replica peer : globalOf(table).peers()) {
             if (told.get(peer.id()) instanceof PeerAnswer.Left) {
-                changes.add(new ReplicaChange.Remove(peer.id()));
+                // A replica that leaves by itself says so first, so an operator has removed this
+                // one.
+                boolean isExpected =
+                        peer.status().isLeaving() || globalOf(table).own().status().isLeaving();
+                changes.add(
+                        isExpected
+                                ? new ReplicaChange.Remove(peer.id())
+                                : removal(peer.id(), peer));
             }
             tableOf(peer, told)
                     .ifPresent(theirs -> {
@@ -130,6 +197,11 @@ public final class Membership {
         // Among equal generations the earliest replica wins.
         sources.stream()
                 .max(Comparator.comparingLong(source -> globalOf(source).generation()))
+                .ifPresent(source -> changes.add(new ReplicaChange.Follow(source)));
+        sources.stream()
+                .max(Comparator.comparingLong(source -> globalOf(source).capacityMillis()))
+                .filter(source ->
+                        globalOf(source).capacityMillis() > globalOf(table).capacityMillis())
                 .ifPresent(source -> changes.add(new ReplicaChange.Follow(source)));
         return changes;
     }
@@ -254,7 +326,11 @@ public final class Membership {
     private boolean hasEffect(TableDescriptor table, ReplicaChange change) {
         try {
             return !ReplicaChanges.apply(
-                            table, ReplicaChanges.idOf(table), change, port.wallMillis())
+                            table,
+                            ReplicaChanges.idOf(table),
+                            change,
+                            port.wallMillis(),
+                            port.featureLevel())
                     .equals(table);
         } catch (ApiException e) {
             warn(table, "cannot follow another region", e.error());

@@ -1,15 +1,20 @@
 package dev.stator.core.global;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.ReplicaProgress.ToPeer;
+import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.GlobalTable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** One peer of one table: the way to it, and what it last said of itself. */
 final class PeerWatch {
@@ -24,8 +29,11 @@ final class PeerWatch {
     /** For each third region that a verification has awaited in vain, how far it had come here. */
     final Map<String, Long> stalledSaves = new TreeMap<>();
 
+    final long termId;
+    final Arrivals arrivals;
+
+    private final LocalReplica replica;
     private final ReplicatorContext context;
-    private final long termId;
     private Optional<PeerAnswer.Description> description = Optional.empty();
     private Optional<ApiError> failure = Optional.empty();
     private long failingSinceNanos;
@@ -35,15 +43,25 @@ final class PeerWatch {
     private long polls;
     private long answeredPoll;
     private boolean isPolling;
+    private boolean isAdmitted;
+
+    /** Whether the peer itself has admitted this term, rather than its feature level. */
+    private boolean isIntroduced;
+
+    /** How often the progress had been saved when writes were last sent. */
+    private long writtenAtSaves = -1;
 
     PeerWatch(
-            ReplicatorContext context,
+            LocalReplica replica,
             String region,
             PeerCall.Target target,
             ReplicaProgress heard,
-            long termId) {
+            long termId,
+            Arrivals arrivals) {
         this.termId = termId;
-        this.context = context;
+        this.arrivals = arrivals;
+        this.replica = replica;
+        this.context = replica.context;
         this.region = region;
         this.target = target;
         this.heard = heard;
@@ -58,6 +76,112 @@ final class PeerWatch {
     <R extends PeerAnswer> void call(
             PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
         context.peers.call(region, call, answered, failed);
+    }
+
+    /** Fails unless this term is admitted. */
+    void send(
+            long round,
+            List<VersionedItem> items,
+            boolean replacesEqual,
+            Consumer<PeerAnswer.Applied> answered,
+            Consumer<ApiError> failed) {
+        if (!isAdmitted) {
+            ApiError error =
+                    new ApiError.ServiceUnavailable(
+                            "The region " + region + " has not admitted this one yet");
+            context.port.after(0, () -> failed.accept(error));
+            return;
+        }
+        writtenAtSaves = replica.saved.saves();
+        call(
+                new PeerCall.ApplyWrites(
+                        target,
+                        round,
+                        items,
+                        replacesEqual,
+                        Optional.of(termId & Long.MAX_VALUE).filter(_ -> isIntroduced)),
+                answered,
+                failed);
+    }
+
+    boolean wasWrittenSince(long saves) {
+        return writtenAtSaves >= saves;
+    }
+
+    boolean isAdmitted() {
+        return isAdmitted;
+    }
+
+    void setAdmitted(boolean is) {
+        isAdmitted = is;
+        isIntroduced = is;
+    }
+
+    /** Returns whether both regions are at the feature level that confirms terms and calls. */
+    boolean confirmsCalls() {
+        return context.port.featureLevel() >= FeatureLevel.FAILBACK
+                && global().map(GlobalTable::intent).isPresent();
+    }
+
+    private Optional<GlobalTable> global() {
+        return description.orElse(null) instanceof PeerAnswer.Replica described
+                ? Optional.ofNullable(described.table().settings().global())
+                : Optional.empty();
+    }
+
+    /** Returns how often the peer sets a mark while it takes no writes. */
+    long idleMarkMillis() {
+        return confirmsCalls()
+                ? context.idleMarkMillis(region)
+                : ReplicatorContext.IDLE_MARK_MILLIS_MAX;
+    }
+
+    /**
+     * Returns whether the peer has taken no writes yet, since it does not exist or is being filled.
+     */
+    private boolean isUnfilled() {
+        Predicate<GlobalTable> saysSo =
+                it ->
+                        it.replicaWith(id())
+                                .filter(peer -> peer.status() == GlobalTable.Status.CREATING)
+                                .isPresent();
+        return saysSo.test(replica.global())
+                && (isMissing() || global().filter(saysSo).isPresent());
+    }
+
+    boolean isMissing() {
+        return failure.isEmpty() && description.orElse(null) instanceof PeerAnswer.Missing;
+    }
+
+    /** A peer's claim counts once it has checked this term, and ended its pass for the epoch. */
+    private void noteArrivals(ReplicaProgress before) {
+        if (!heard.continues(before)) {
+            arrivals.forgetPolls();
+        }
+        if (!heard.continues(before) || heard.epoch() != before.epoch()) {
+            arrivals.failed();
+        }
+        arrivals.polled(heard.saves(), polledNanos);
+        heard.toPeer(target.fromReplicaId())
+                .filter(claim ->
+                        isAdmitted
+                                && claim.isSeeded()
+                                && claim.seenTerm() == termId
+                                && claim.epoch() == heard.epoch()
+                                && heard.epoch() >= replica.epoch
+                                && !isFencedFrom(replica.global().round()))
+                .ifPresent(this::believe);
+    }
+
+    /** Below the level of failback marks are rare, so the peer's clock is believed too. */
+    private void believe(ToPeer claim) {
+        arrivals.passed(claim.arrivedUpToSaves());
+        long ageMillis = context.port.wallMillis() - claim.arrivedUpToMillis();
+        if (context.port.featureLevel() < FeatureLevel.FAILBACK
+                && claim.arrivedUpToMillis() != 0
+                && ageMillis >= 0) {
+            arrivals.complete(context.port.nowNanos() - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+        }
     }
 
     /**
@@ -80,17 +204,23 @@ final class PeerWatch {
                     isPolling = false;
                     failure = Optional.empty();
                     description = Optional.of(answer);
-                    if (answer instanceof PeerAnswer.Replica replica) {
+                    if (answer instanceof PeerAnswer.Replica described) {
                         heard =
-                                replica.progress()
+                                described
+                                        .progress()
                                         .withPeers(
-                                                replica.progress().peers().stream()
+                                                described.progress().peers().stream()
                                                         .map(this::believed)
                                                         .toList());
                         if (heard.saves() - before.saves() > (isSoon ? 0 : IDLE_SAVES_MAX)) {
                             activeNanos = polledNanos;
                         }
                         answeredPoll = polls;
+                        isAdmitted |= !confirmsCalls();
+                        noteArrivals(before);
+                    }
+                    if (isUnfilled()) {
+                        arrivals.complete(polledNanos);
                     }
                     answered.accept(before);
                 },
@@ -100,6 +230,7 @@ final class PeerWatch {
                         failingSinceNanos = polledNanos;
                     }
                     failure = Optional.of(error);
+                    arrivals.failed();
                 });
     }
 
@@ -157,15 +288,18 @@ final class PeerWatch {
         return heard;
     }
 
-    /** Returns whether the last poll has found the replica. */
+    /** Returns whether the replica answers, and takes this term's writes. */
     boolean isReady() {
+        return answers() && isAdmitted;
+    }
+
+    /** Returns whether the last poll has found the replica. */
+    boolean answers() {
         return failure.isEmpty() && description.orElse(null) instanceof PeerAnswer.Replica;
     }
 
     Optional<Long> round() {
-        return description.orElse(null) instanceof PeerAnswer.Replica replica
-                ? Optional.ofNullable(replica.table().settings().global()).map(GlobalTable::round)
-                : Optional.empty();
+        return global().map(GlobalTable::round);
     }
 
     /** Returns whether one of the two regions refuses the other's writes. */

@@ -21,4 +21,5 @@ public record ReplicationStatus(
         long pendingRecords,
         long findings,
         boolean isFindingAlarmDue,
-        boolean isRoundOverdue) {}
+        boolean isRoundOverdue,
+        ReplicationCall.Lag lag) {}

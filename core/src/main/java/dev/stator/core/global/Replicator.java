@@ -7,8 +7,11 @@ import dev.stator.core.consumer.RequestPort;
 import dev.stator.core.operations.context.Peers;
 import dev.stator.core.operations.global.ListGlobalTablesRequest;
 import dev.stator.core.operations.global.ProgressStore;
+import dev.stator.core.operations.global.Staleness;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
+import dev.stator.model.admin.ReplicationCall.EndedTable;
+import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.State;
@@ -49,9 +52,14 @@ public final class Replicator {
 
     /**
      * @param roundMillis the least length of a round, and so the period of verifications
+     * @param keepMillis for how long a table keeps its versions and tombstones after a removal
      */
-    public record Timing(long roundMillis) {
+    public record Timing(long roundMillis, long keepMillis) {
         public static final Timing DEFAULT = new Timing(TimeUnit.DAYS.toMillis(1));
+
+        public Timing(long roundMillis) {
+            this(roundMillis, TimeUnit.DAYS.toMillis(30));
+        }
     }
 
     private final ReplicatorContext context;
@@ -60,6 +68,7 @@ public final class Replicator {
     private final Leases leases;
     private final StateCleaner cleaner;
     private final Takeovers takeovers;
+    private final RemovalWatch removals;
 
     /** All of these are by the id of this region's replica. */
     private SortedMap<String, GlobalTableState> tables = new TreeMap<>();
@@ -69,9 +78,10 @@ public final class Replicator {
 
     private long listedNanos;
     private long leasedNanos;
-    private long idlePollMillis = PERIOD_MILLIS;
+
     private long terms;
     private boolean isListing;
+    private boolean hasListed;
     private boolean isLeasing;
     private boolean isReadingRequests;
 
@@ -97,6 +107,8 @@ public final class Replicator {
         leases = new Leases(port, table, runId, ProgressStore.LEASES);
         cleaner = new StateCleaner(context);
         takeovers = new Takeovers(context, leases);
+        removals = new RemovalWatch(context, timing.keepMillis());
+        context.idlePollMillis = PERIOD_MILLIS;
         listedNanos = context.longAgoNanos();
         leasedNanos = listedNanos;
     }
@@ -129,7 +141,16 @@ public final class Replicator {
             Long sinceNanos = unclaimedSinceNanos.get(id);
             if (run != null && run.isRunning()) {
                 ReplicatedTable table = run.status();
-                table.peers().forEach(peer -> all.add(statusOf(table, peer)));
+                for (PeerRegion peer : table.peers()) {
+                    all.add(
+                            statusOf(
+                                    table,
+                                    Staleness.judged(
+                                            peer,
+                                            run.receipts(),
+                                            listed.table(),
+                                            context.port.wallMillis())));
+                }
             } else if (sinceNanos != null) {
                 for (GlobalTable.Replica peer : LocalReplica.globalOf(listed).peers()) {
                     all.add(unclaimed(listed, peer, context.millisSince(sinceNanos)));
@@ -137,6 +158,11 @@ public final class Replicator {
             }
         });
         return all;
+    }
+
+    /** Returns the tables that have become regional, and wait for an operator. */
+    public List<EndedTable> ended() {
+        return removals.ended();
     }
 
     /** Returns how much of the memory is in use. */
@@ -155,7 +181,8 @@ public final class Replicator {
                 peer.pendingRecords(),
                 peer.findingCount(),
                 peer.findings().stream().anyMatch(it -> it.found().toEpochMilli() > dayAgoMillis),
-                table.roundOverdue());
+                table.roundOverdue(),
+                peer.lag());
     }
 
     private static ReplicationStatus unclaimed(
@@ -169,14 +196,20 @@ public final class Replicator {
                 0,
                 0,
                 false,
-                false);
+                false,
+                Lag.NONE);
     }
 
     private void tick() {
         if (stopped != null) {
             return;
         }
-        boolean isNeeded = hasPeers || !tables.isEmpty() || !cleaner.storedIds().isEmpty();
+        boolean isNeeded =
+                hasPeers
+                        || !tables.isEmpty()
+                        || !cleaner.storedIds().isEmpty()
+                        || !removals.isIdle()
+                        || (!hasListed && context.port.featureLevel() >= FeatureLevel.FAILBACK);
         long tickNanos = Math.max(TICK_NANOS, runs.size() * TICK_NANOS_PER_TABLE);
         context.port.after(isNeeded ? tickNanos : 10 * TICK_NANOS, this::tick);
         if (context.port.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
@@ -190,32 +223,36 @@ public final class Replicator {
         if (isNeeded && !isListing && context.millisSince(listedNanos) >= listMillis) {
             isListing = true;
             listedNanos = context.port.nowNanos();
-            list(0, new TreeMap<>(), cleaner.storedIds());
+            list(0, new ArrayList<>(), cleaner.storedIds());
         }
         if (context.millisSince(leasedNanos) >= Math.min(idleMillis, LEASE_MILLIS_MAX)) {
             lease();
         }
-        runs.values().forEach(run -> run.tick(idlePollMillis));
+        runs.values().forEach(run -> run.tick());
         takeovers.tick(tables);
     }
 
     /**
      * @param storedIds the replicas that had a state before the listing began
      */
-    private void list(
-            long afterId, SortedMap<String, GlobalTableState> found, List<String> storedIds) {
+    private void list(long afterId, List<GlobalTableState> listed, List<String> storedIds) {
         requests.run(
                 SystemAccount.ID,
                 new ListGlobalTablesRequest(afterId),
                 response -> {
                     ListGlobalTablesRequest.Response page =
                             (ListGlobalTablesRequest.Response) response;
-                    page.tables()
-                            .forEach(it -> found.put(LocalReplica.globalOf(it).own().id(), it));
+                    listed.addAll(page.tables());
                     if (page.hasMore()) {
-                        list(page.tables().getLast().table().id().value(), found, storedIds);
+                        list(page.tables().getLast().table().id().value(), listed, storedIds);
                     } else if (stopped == null) {
                         isListing = false;
+                        hasListed = true;
+                        SortedMap<String, GlobalTableState> found = new TreeMap<>();
+                        listed.stream()
+                                .filter(GlobalTableState::isGlobal)
+                                .forEach(it -> found.put(LocalReplica.globalOf(it).own().id(), it));
+                        removals.take(listed.stream().map(GlobalTableState::table).toList());
                         cleaner.remove(
                                 storedIds.stream().filter(id -> !found.containsKey(id)).toList());
                         take(found);
@@ -230,6 +267,13 @@ public final class Replicator {
         }
         boolean hasNew = !tables.keySet().containsAll(found.keySet());
         tables = found;
+        Map<String, Integer> shared = new TreeMap<>();
+        found.values()
+                .forEach(it ->
+                        LocalReplica.globalOf(it)
+                                .peers()
+                                .forEach(peer -> shared.merge(peer.region(), 1, Integer::sum)));
+        context.sharedTables = shared;
         assign();
         runs.forEach((id, run) -> {
             GlobalTableState listed = found.get(id);
@@ -300,7 +344,7 @@ public final class Replicator {
         int count = (int) regions.stream().distinct().count();
         context.streamMemory.divideAmong(count);
         context.passMemory.divideAmong(count);
-        idlePollMillis =
+        context.idlePollMillis =
                 Math.clamp(regions.size() * POLL_MILLIS_PER_LINK, PERIOD_MILLIS, POLL_MILLIS_MAX);
     }
 

@@ -3,12 +3,17 @@ package dev.stator.core.global;
 import dev.stator.core.consumer.ConsumerPort;
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.operations.context.Peers;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** What all global tables of a process share. */
 final class ReplicatorContext {
     private static final long DAILY_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int PAGES_PER_ROUND_MIN = 100;
+
+    static final long IDLE_MARK_MILLIS_MAX = 60_000;
+    private static final long IDLE_MARK_MILLIS_MIN = 3_000;
+    private static final long IDLE_MARK_MILLIS_PER_TABLE = 450;
 
     final ConsumerPort port;
     final ConsumerTable table;
@@ -19,6 +24,14 @@ final class ReplicatorContext {
     final SendMemory passMemory;
 
     final long roundMillis;
+
+    /** The period of polls while nothing happens. */
+    long idlePollMillis;
+
+    /**
+     * How many tables this region shares with each other one. Both regions have the same number.
+     */
+    Map<String, Integer> sharedTables = Map.of();
 
     private long nextDailyPageNanos;
 
@@ -43,6 +56,14 @@ final class ReplicatorContext {
         long shortNanos = TimeUnit.MILLISECONDS.toNanos(roundMillis) / PAGES_PER_ROUND_MIN;
         nextDailyPageNanos = port.nowNanos() + waitNanos + Math.min(DAILY_PAGE_NANOS, shortNanos);
         port.after(waitNanos, page);
+    }
+
+    /** Marks tell an idle table's peer that it lacks nothing. Many tables set them less often. */
+    long idleMarkMillis(String region) {
+        return Math.clamp(
+                sharedTables.getOrDefault(region, 0) * IDLE_MARK_MILLIS_PER_TABLE,
+                IDLE_MARK_MILLIS_MIN,
+                IDLE_MARK_MILLIS_MAX);
     }
 
     long millisSince(long nanos) {

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
  */
 final class Sender implements StreamFollower.Sink, ShardSender.Owner {
     private static final long BUSY_MARK_MILLIS = 1_000;
-    private static final long IDLE_MARK_MILLIS = 60_000;
+
     private static final long MARK_MILLIS_PER_SHARD = 5;
 
     private final LocalReplica replica;
@@ -130,7 +130,7 @@ final class Sender implements StreamFollower.Sink, ShardSender.Owner {
      */
     void tick(boolean isUrgent) {
         passed = passedByShard.values().stream().reduce(Mark::earlier).orElse(Mark.NONE);
-        long periodMillis = isUrgent || isBusy() ? BUSY_MARK_MILLIS : IDLE_MARK_MILLIS;
+        long periodMillis = isUrgent || isBusy() ? BUSY_MARK_MILLIS : peer.idleMarkMillis();
         long dueMillis = (isMarkWanted ? 0 : periodMillis) + shards.size() * MARK_MILLIS_PER_SHARD;
         if (!isMarking
                 && !passedByShard.isEmpty()

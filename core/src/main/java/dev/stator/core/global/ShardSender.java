@@ -336,8 +336,10 @@ final class ShardSender {
 
     private void send(Batch batch) {
         batch.isSent = true;
-        peer.call(
-                new ApplyWrites(peer.target, owner.roundToSend(), batch.writes, false),
+        peer.send(
+                owner.roundToSend(),
+                batch.writes,
+                false,
                 _ -> {
                     batch.isAcknowledged = true;
                     if (batches.peekFirst() == batch) {

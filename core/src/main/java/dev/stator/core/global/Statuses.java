@@ -1,8 +1,10 @@
 package dev.stator.core.global;
 
 import dev.stator.core.wire.PeerAnswer;
+import dev.stator.core.wire.Receipts;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.ReplicaProgress.ToPeer;
+import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.State;
@@ -15,6 +17,7 @@ import java.util.Optional;
 /** Tells operators how a table's replication stands. */
 final class Statuses {
     private static final int OVERDUE_ROUNDS = 3;
+    private static final long SLACK_MILLIS = 6_000;
 
     private record Condition(State state, Optional<String> cause) {}
 
@@ -68,14 +71,29 @@ final class Statuses {
                 condition.cause(),
                 link.latencyMillis(),
                 link.pendingRecords(),
-                arrival(link.progress()),
-                heard.toPeer(replica.id).flatMap(Statuses::arrival),
+                arrival(link.progress()).filter(_ -> condition.state() != State.REFUSED),
+                link.peer.arrivals.upToMillis().map(Instant::ofEpochMilli),
                 link.peer.round(),
                 // A pass shows only that the peer has this region's items.
                 link.saved().verified().filter(_ -> condition.state() != State.REFUSED),
                 link.progress().findings(),
                 heard.peers().stream().mapToLong(ToPeer::findings).sum(),
-                link.saved().findings());
+                link.saved().findings(),
+                Lag.NONE);
+    }
+
+    /** Two marks of the peer can pass until one is known to follow a poll. */
+    static Receipts receiptsOf(LocalReplica replica) {
+        return new Receipts(
+                replica.peers.values().stream()
+                        .map(peer ->
+                                new Receipts.Receipt(
+                                        peer.region,
+                                        peer.arrivals.isRecovering(),
+                                        2 * peer.idleMarkMillis()
+                                                + 3 * replica.context.idlePollMillis
+                                                + SLACK_MILLIS))
+                        .toList());
     }
 
     private static Optional<Instant> arrival(ToPeer progress) {
@@ -101,18 +119,29 @@ final class Statuses {
                     isActive ? State.MISSING : State.STARTING,
                     Optional.of("The region answers, but has no such replica"));
         }
-        if (!peer.isReady()) {
+        if (link.introduction.isDuplicate()) {
+            return new Condition(
+                    State.REFUSED,
+                    Optional.of(
+                            "Region %s knows another cluster as %s, so this one is a copy. Take 'peers' out of its configuration"
+                                    .formatted(peer.region, replica.global().region())));
+        }
+        if (!peer.answers()) {
             return new Condition(State.STARTING, Optional.empty());
         }
         if (peer.isFencedFrom(round)) {
             long theirs = peer.round().orElseThrow();
             String cause =
-                    "The table is in round %d here and in round %d there, so region %s was restored from old copies. Export the items that only it has, then remove its replica and add it again"
+                    "The table is in round %d here and in round %d there, so region %s was restored from old copies. Remove that region, fetch the writes that only it has with 'stator admin reconcile', and add it again"
                             .formatted(
                                     round,
                                     theirs,
                                     theirs < round ? peer.region : replica.global().region());
             return new Condition(State.REFUSED, Optional.of(cause));
+        }
+        if (!peer.isAdmitted()) {
+            Optional<String> cause = link.introduction.cause();
+            return new Condition(cause.isPresent() ? State.FAILING : State.STARTING, cause);
         }
         return new Condition(link.cause().isPresent() ? State.FAILING : link.phase(), link.cause());
     }

@@ -2,13 +2,16 @@ package dev.stator.core.global;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.core.consumer.ConsumerTable.ItemKey;
 import dev.stator.core.consumer.ConsumerTable.Write;
 import dev.stator.core.operations.global.ChangeReplicasRequest;
 import dev.stator.core.operations.global.ProgressStore;
 import dev.stator.core.wire.DerivedCodec;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
+import dev.stator.core.wire.Receipts;
 import dev.stator.core.wire.ReplicaChange;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.ReplicaProgress.Round;
@@ -116,6 +119,10 @@ final class TableRun {
         return Statuses.of(replica, links.values(), roundBegan);
     }
 
+    Receipts receipts() {
+        return Statuses.receiptsOf(replica);
+    }
+
     /** Returns whether the replicas or their partitions are changing. */
     boolean isChanging() {
         return !replica.listed.isDefined()
@@ -128,7 +135,7 @@ final class TableRun {
         replica.listed = listed;
         if (isRunning() && (isNew || isChanging())) {
             wake();
-            followPeers(Map.of());
+            followPeers(Optional.empty());
             followRound();
             stepMembership();
         }
@@ -145,10 +152,7 @@ final class TableRun {
         restsUntilNanos = context.port.nowNanos();
     }
 
-    /**
-     * @param idlePollMillis the period of polls while nothing happens
-     */
-    void tick(long idlePollMillis) {
+    void tick() {
         if (item.isLost() || links.values().stream().anyMatch(link -> link.item().isLost())) {
             close();
         }
@@ -156,7 +160,10 @@ final class TableRun {
             item.claim(this::load);
         }
         if (isRunning() && (context.port.nowNanos() - restsUntilNanos >= 0 || isBusy())) {
-            work(Math.min(idlePollMillis, Math.max(URGENT_MILLIS, context.roundMillis / 4)));
+            work(
+                    Math.min(
+                            context.idlePollMillis,
+                            Math.max(URGENT_MILLIS, context.roundMillis / 4)));
         }
     }
 
@@ -177,8 +184,10 @@ final class TableRun {
             long pollMillis = Math.min(idlePollMillis, Math.max(SAVE_MILLIS, quietMillis / 2));
             boolean isAwaited = isUrgent && link.peer.failure().isEmpty();
             link.peer.poll(isAwaited ? URGENT_MILLIS : pollMillis, was -> polled(link, was));
+            link.introduction.tick(this::introduced);
             link.tick(isUrgent);
-            restMillis = link.isIdle() ? Math.min(restMillis, pollMillis / 2) : 0;
+            long dueMillis = Math.min(pollMillis, link.peer.idleMarkMillis());
+            restMillis = link.isIdle() ? Math.min(restMillis, dueMillis / 2) : 0;
         }
         long saveMillis = isUrgent ? URGENT_MILLIS : Math.min(SAVE_MILLIS, context.roundMillis / 4);
         if (item.maySave() && context.millisSince(savedNanos) >= saveMillis) {
@@ -209,24 +218,30 @@ final class TableRun {
                         .orElse(replica.table().settings().former().ids());
         round = found.map(it -> it.status().round()).orElse(-1L);
         found.ifPresent(it -> beginRound(it.status().roundBegan().toEpochMilli()));
-        followPeers(found.map(ReplicaState::heard).orElse(new TreeMap<>()));
+        followPeers(found);
         followRound();
     }
 
-    private void followPeers(Map<String, ReplicaProgress> heard) {
+    private void followPeers(Optional<ReplicaState> found) {
+        Map<String, ReplicaProgress> heard = found.map(ReplicaState::heard).orElse(new TreeMap<>());
         List<String> gone = new ArrayList<>(links.keySet());
         gone.addAll(heard.keySet());
         for (GlobalTable.Replica peer : replica.global().peers()) {
             gone.removeIf(peer.id()::equals);
             if (!links.containsKey(peer.id())) {
-                link(peer, heard.getOrDefault(peer.id(), ReplicaProgress.NONE));
+                link(peer, found.filter(_ -> heard.containsKey(peer.id())));
             }
         }
         for (String id : gone) {
             replica.peers.remove(id);
             Optional.ofNullable(links.remove(id)).ifPresent(Link::close);
-            Write delete = Write.delete(ProgressStore.linkKey(replica.id, id), "", Map.of());
-            context.table.write(delete, () -> {}, _ -> {}); // Else it goes with the table.
+            for (ItemKey key :
+                    List.of(
+                            ProgressStore.linkKey(replica.id, id),
+                            ProgressStore.admissionKey(replica.id, id))) {
+                // If this fails, the item goes with the table.
+                context.table.write(Write.delete(key, "", Map.of()), () -> {}, _ -> {});
+            }
         }
         if (!gone.isEmpty() || !formerIds.equals(replica.table().settings().former().ids())) {
             formerIds = replica.table().settings().former().ids();
@@ -234,11 +249,28 @@ final class TableRun {
         }
     }
 
-    private void link(GlobalTable.Replica peer, ReplicaProgress heard) {
+    /**
+     * @param found the stored state, if it knows the peer
+     */
+    private void link(GlobalTable.Replica peer, Optional<ReplicaState> found) {
+        ReplicaProgress heard =
+                found.map(it -> it.heard().get(peer.id())).orElse(ReplicaProgress.NONE);
+        Arrivals arrivals =
+                new Arrivals(
+                        context,
+                        found.stream()
+                                .flatMap(it -> it.status().peers().stream())
+                                .filter(it -> it.region().equals(peer.region()))
+                                .flatMap(it -> it.receivedUpTo().stream())
+                                .map(Instant::toEpochMilli)
+                                .findFirst(),
+                        found.flatMap(it -> it.receipts().of(peer.region()))
+                                .map(Receipts.Receipt::isRecovering)
+                                .orElse(true));
         PeerCall.Target target =
                 new PeerCall.Target(
                         replica.table().accountId(), replica.table().name(), replica.id, peer.id());
-        PeerWatch watch = new PeerWatch(context, peer.region(), target, heard, termId);
+        PeerWatch watch = new PeerWatch(replica, peer.region(), target, heard, termId, arrivals);
         replica.peers.put(peer.id(), watch);
         links.put(peer.id(), new Link(replica, watch, holder));
     }
@@ -275,9 +307,18 @@ final class TableRun {
         stepMembership();
     }
 
+    private void introduced() {
+        if (isRunning()) {
+            wake();
+            stepMembership();
+        }
+    }
+
     private void stepMembership() {
         Map<String, PeerAnswer.Description> last = new TreeMap<>();
         replica.peers.forEach((id, peer) -> peer.description().ifPresent(it -> last.put(id, it)));
+        membership.setDuplicate(
+                links.values().stream().anyMatch(link -> link.introduction.isDuplicate()));
         membership.step(replica.listed, replica.saved, last);
     }
 
@@ -339,7 +380,8 @@ final class TableRun {
         return List.of(
                 state.progress().withTerms(List.of()),
                 state.heard().values().stream().map(it -> it.withTerms(List.of())).toList(),
-                state.status());
+                state.status(),
+                state.receipts());
     }
 
     private ReplicaState compose() {
@@ -360,7 +402,8 @@ final class TableRun {
                 new ReplicaProgress(peers, terms, replica.epoch, completed, replica.request),
                 heard,
                 formerIds,
-                status());
+                status(),
+                context.port.featureLevel() < FeatureLevel.FAILBACK ? Receipts.NONE : receipts());
     }
 
     private void save(ReplicaState next) {

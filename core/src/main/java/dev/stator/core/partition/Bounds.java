@@ -65,4 +65,9 @@ public final class Bounds {
     static final long STALLED_MILLIS = 5_000;
 
     private Bounds() {}
+
+    /** An item that just fits in its own region takes more here: its version, and older keys. */
+    static int commandBytesMax(boolean isOfReplication) {
+        return CommandCodec.COMMAND_BYTES_MAX + (isOfReplication ? 512 << 10 : 0);
+    }
 }

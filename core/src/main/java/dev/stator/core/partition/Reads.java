@@ -319,12 +319,12 @@ final class Reads {
      */
     void versioned(Caller caller, KeyRange asked, GlobalTable.@Nullable Definition global) {
         PartitionResponse refusal = closed ? Refusals.CLOSED : serving.refusalWithoutRows();
-        if (refusal != null || global == null) {
-            host.answer(caller, Objects.requireNonNullElse(refusal, Refusals.UNKNOWN_REPLICA));
+        if (refusal != null) {
+            host.answer(caller, refusal);
             return;
         }
         KeyRange part = kept.intersect(asked).orElse(asked);
-        VersionedPage page = new VersionedPage(global.region(), part);
+        VersionedPage page = new VersionedPage(global == null ? "" : global.region(), part);
         Runnable answer =
                 () -> {
                     scans--;

@@ -46,6 +46,8 @@ final class Timestamps {
     /** The wall clock for the last timestamp that was given. */
     private long givenAtMicros;
 
+    private long givenMicros;
+
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
         this.group = group;
@@ -60,12 +62,21 @@ final class Timestamps {
         return micros < nowMicros();
     }
 
+    /** Returns the timestamp, or the clock if the timestamp lies beyond the present millisecond. */
+    long notAhead(long timestampMicros) {
+        long nowMicros = nowMicros();
+        return timestampMicros < nowMicros + TimeUnit.MILLISECONDS.toMicros(1)
+                ? timestampMicros
+                : nowMicros;
+    }
+
     /** Returns one that is later than the item's, and than that of every item that is no more. */
     long next(long itemMicros) {
         long nowMicros = nowMicros();
         long next = Math.max(nowMicros, Math.max(maxDeleteMicros, settledAt(nowMicros)) + 1);
         next = Math.max(next, itemMicros + 1);
         givenAtMicros = nowMicros;
+        givenMicros = next;
         maxSeenMicros = Math.max(maxSeenMicros, next);
         return next;
     }
@@ -122,6 +133,11 @@ final class Timestamps {
 
     void beginLeadership() {
         settle(host.maySettleMicros());
+    }
+
+    /** Returns whether it is the last timestamp of {@link #next}, and far above its clock. */
+    boolean wasGivenAhead(long micros) {
+        return micros == givenMicros && micros - givenAtMicros > SKEW_MICROS;
     }
 
     /** Returns whether only a clock that was ahead can have given this time. */

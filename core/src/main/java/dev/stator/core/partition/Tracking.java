@@ -65,7 +65,9 @@ record Tracking(
             boolean expired,
             @Nullable Stamp stamp) {
         Optional<Stamp> logged =
-                Optional.ofNullable(stamp).filter(it -> it.isLocal() || it.version().isDelete());
+                Optional.ofNullable(stamp)
+                        .map(this::forPeers)
+                        .filter(it -> it.isLocal() || it.version().isDelete());
         Optional<StreamRecord> record = record(before, after, expired);
         ExpiryMove move = expiry == null ? ExpiryMove.NONE : expiry.move(before, after);
         if (record.isEmpty() && logged.isEmpty() && move.equals(ExpiryMove.NONE)) {
@@ -81,6 +83,13 @@ record Tracking(
                 record.map(whole -> new StreamRecord(Optional.of(keysOf(before)), expired)),
                 move,
                 logged);
+    }
+
+    /** Without peers, no write is kept for sending. */
+    private Stamp forPeers(Stamp stamp) {
+        return global != null && global.peerIds().isEmpty()
+                ? new Stamp(stamp.version(), stamp.round(), false)
+                : stamp;
     }
 
     private static byte[] encode(

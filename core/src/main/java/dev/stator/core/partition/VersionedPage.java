@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * thread at a time uses it.
  */
 final class VersionedPage implements PartitionHost.Collector {
+    /**
+     * @param sizeBytes as it is encoded, which may be several times the size of the item
+     */
     private record Row(VersionedItem item, int sizeBytes) {}
 
     private final String region;
@@ -68,7 +71,7 @@ final class VersionedPage implements PartitionHost.Collector {
     private Row of(PlacementKey key, StoredItem item) {
         return new Row(
                 new VersionedItem(key, item.version(region), Optional.of(item.itemAsStored()), 0),
-                key.bytes().size() + item.sizeBytes());
+                key.bytes().size() + item.value().length());
     }
 
     private static Row of(PlacementKey key, Tombstone tombstone) {

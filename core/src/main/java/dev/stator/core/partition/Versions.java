@@ -5,6 +5,7 @@ import dev.stator.core.format.Command.Stamp;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.Tombstone;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Expire;
 import dev.stator.core.wire.PartitionRequest.OnItem;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * except by a purge.
  *
  * <ul>
- *   <li>A local write gets the version of its timestamp, or the next one above the key's. So does
- *       the delete of a missing item.
+ *   <li>A local write gets the version of the clock, or the next one above the key's. So does the
+ *       delete of a missing item. Its timestamp may be far ahead, on account of other keys.
  *   <li>A write of another region brings its version. It gets a local timestamp like any other, so
  *       a wrong clock there has no effect on transactions or on the archive here.
  *   <li>Expiry deletes with the item's version, so that it loses against a renewal in any region.
@@ -124,7 +125,7 @@ record Versions(
     }
 
     private Evaluated evaluate(KeyQueue queue, Change.Replicated change) {
-        if (!areKept() || !global().peerIds().contains(change.fromReplicaId())) {
+        if (!areKept() || !global().takesWritesOf(change.fromReplicaId())) {
             return new Evaluated.Unchanged(Refusals.UNKNOWN_REPLICA);
         }
         if (change.round() < global().round() - 1) {
@@ -176,10 +177,7 @@ record Versions(
         return equal != null ? write.round() > equal.round() : change.replacesEqual();
     }
 
-    /**
-     * The clock must have passed the version, since the purge raises the partition's latest delete
-     * to it.
-     */
+    /** The clock must have passed the version, so that the next write of the key lies above it. */
     boolean isPurgeable(KeyQueue queue, Version version) {
         Tombstone tombstone = queue.tombstone();
         return areKept()
@@ -225,8 +223,8 @@ record Versions(
 
     private Stamp local(KeyQueue queue, long timestampMicros, boolean isDelete) {
         Version present = of(queue);
-        long micros =
-                present == null ? timestampMicros : Math.max(timestampMicros, present.micros() + 1);
+        long clockMicros = timestamps.notAhead(timestampMicros);
+        long micros = present == null ? clockMicros : Math.max(clockMicros, present.micros() + 1);
         return rising(
                 queue,
                 new Stamp(
@@ -245,8 +243,18 @@ record Versions(
         return next;
     }
 
-    /** Returns the image with the stamp's version. */
+    /**
+     * Returns the image with the stamp's version. A table in one region may become global, so its
+     * items get a version too if their timestamp is far ahead.
+     */
     @Nullable StoredItem stamped(@Nullable StoredItem image, @Nullable Stamp stamp) {
+        if (image != null
+                && stamp == null
+                && timestamps.wasGivenAhead(image.timestampMicros())
+                && host.featureLevel() >= FeatureLevel.FAILBACK) {
+            return image.with(
+                    new Version(timestamps.notAhead(image.timestampMicros()), "", false), "");
+        }
         return image == null || stamp == null
                 ? image
                 : image.with(stamp.version(), global().region());

@@ -534,7 +534,7 @@ final class Writes {
         byte[] command =
                 rules.command(change, queue.image(), effects, cause instanceof Expire, stamp);
         command = CommandCodec.dated(command, dating);
-        if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
+        if (command.length > Bounds.commandBytesMax(cause.isOfReplication())) {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
         }

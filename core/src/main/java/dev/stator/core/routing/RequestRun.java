@@ -3,6 +3,7 @@ package dev.stator.core.routing;
 import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.context.DelegatingPeers;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
@@ -104,11 +105,7 @@ final class RequestRun extends GatedContext {
 
     @Override
     public Peers peers() {
-        return new Peers() {
-            @Override
-            public List<String> regionsOf(String accountId) {
-                return router.peers().regionsOf(accountId);
-            }
+        return new DelegatingPeers(router.peers()) {
 
             @Override
             public <R extends PeerAnswer> void call(

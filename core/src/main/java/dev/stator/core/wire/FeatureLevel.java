@@ -232,6 +232,12 @@ public final class FeatureLevel {
     /** The system group lists the tables of which the archive has a point in time. */
     public static final int PROTECTED_TABLES = 11;
 
+    /**
+     * Regions confirm each other's calls and terms, note what their peers have reached, change
+     * capacity alone, and keep versions after a removal.
+     */
+    public static final int FAILBACK = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.generator.BytesMin;
 import dev.stator.generator.Signed;
 import dev.stator.model.Item;
+import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
@@ -54,6 +55,16 @@ final class Fields {
     @BytesMin(NODE_BYTES)
     static NodeId readNode(BinaryReader reader) {
         return new NodeId(reader.readFixed64(), reader.readFixed64());
+    }
+
+    /** It is not stored. */
+    @SuppressWarnings("UnusedVariable")
+    static void writeLag(BinaryWriter writer, ReplicationCall.Lag lag) {}
+
+    @SuppressWarnings("UnusedVariable")
+    @BytesMin(0)
+    static ReplicationCall.Lag readLag(BinaryReader reader) {
+        return ReplicationCall.Lag.NONE;
     }
 
     static void writeGroup(BinaryWriter writer, GroupId group) {

@@ -4,6 +4,8 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.key.XxHash64;
+import java.util.HexFormat;
 import java.util.function.Consumer;
 
 /**
@@ -16,18 +18,18 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>The checksum is a {@link FrameChecksum} of four bytes. The version is independent of the
- * clusters' feature levels; a new call, answer or member of one needs a new version. An answer has
- * the version of its call. A region that does not have that version sends the refusal, which never
- * changes, so that a newer region learns to which version it must fall back.
+ * clusters' feature levels; a new call, answer or member of one needs a new version. Each has the
+ * oldest version that knows it. A region that does not have that version sends the refusal, which
+ * never changes.
  */
 public final class LinkCodec {
     /** The oldest version that is read. */
     public static final int OLDEST_VERSION = 1;
 
-    /** The newest version that is read, and the one that is tried first. */
-    public static final int VERSION = 1;
+    /** The newest version that is read. */
+    public static final int VERSION = 2;
 
-    /** The limit of a call and of an answer. Tiny values take more bytes here than their size. */
+    /** The limit of a call and of an answer: a full page, and the largest item. */
     public static final int BYTES_MAX = 4 << 20;
 
     private static final int REFUSAL = 0;
@@ -50,12 +52,30 @@ public final class LinkCodec {
     }
 
     public static byte[] encode(PeerCall<?> call) {
-        return frame(VERSION, writer -> DerivedCodec.writePeerCall(writer, call));
+        boolean isNew =
+                switch (call) {
+                    case PeerCall.Introduce _,
+                            PeerCall.ReadRemoved _,
+                            PeerCall.DeleteReplicaOnce _,
+                            PeerCall.ReportMissing _ ->
+                            true;
+                    case PeerCall.ApplyWrites writes -> writes.term().isPresent();
+                    default -> false;
+                };
+        return frame(isNew ? 2 : 1, writer -> DerivedCodec.writePeerCall(writer, call));
+    }
+
+    /** Returns what names the call in an intent. */
+    public static String digestOf(PeerCall<?> call) {
+        byte[] bytes = encode(call);
+        return HexFormat.of().toHexDigits(XxHash64.hash(bytes, 0, bytes.length));
     }
 
     public static byte[] encode(PeerAnswer answer) {
+        boolean isNew =
+                answer instanceof PeerAnswer.Admission || answer instanceof PeerAnswer.RemovedPage;
         return frame(
-                VERSION,
+                isNew ? 2 : 1,
                 writer -> {
                     writer.writeBoolean(false);
                     DerivedCodec.writePeerAnswer(writer, answer);
@@ -64,7 +84,7 @@ public final class LinkCodec {
 
     public static byte[] encode(ApiError error) {
         return frame(
-                VERSION,
+                OLDEST_VERSION,
                 writer -> {
                     writer.writeBoolean(true);
                     DerivedCodec.writeApiError(writer, error);

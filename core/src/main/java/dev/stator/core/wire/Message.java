@@ -29,6 +29,7 @@ import java.util.List;
             ThrottlingFields.class,
             FeedPosition.class,
             GroupRanges.class,
+            Receipts.class,
             ScrubState.class,
             SnapshotCursor.class
         },
@@ -36,6 +37,7 @@ import java.util.List;
             StreamDescriptor.class,
             TableContents.class,
             TransferSpec.Compression.class,
+            AdmittedTerms.class,
             LinkState.class,
             ReplicaState.class,
             PeerCall.class,

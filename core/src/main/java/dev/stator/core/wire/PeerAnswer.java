@@ -46,4 +46,35 @@ public sealed interface PeerAnswer {
      */
     @Tag(5)
     record Versions(List<KeyVersion> versions, Optional<PlacementKey> next) implements PeerAnswer {}
+
+    /**
+     * @param epoch the answering replica's
+     */
+    @Tag(8)
+    record Admission(Verdict verdict, long epoch) implements PeerAnswer {}
+
+    enum Verdict {
+        @Tag(1)
+        ADMITTED,
+        /** The caller has lost a part of its history, and must begin an epoch above both. */
+        @Tag(2)
+        RESTORED,
+        /** Another cluster answers for the caller's region. */
+        @Tag(3)
+        DUPLICATE
+    }
+
+    /**
+     * @param items empty unless they were asked for
+     * @param next as for {@link Versions}
+     * @param keepsVersions whether the table has kept all its tombstones since the removal
+     */
+    @Tag(9)
+    record RemovedPage(
+            List<KeyVersion> versions,
+            List<VersionedItem> items,
+            Optional<PlacementKey> next,
+            long round,
+            boolean keepsVersions)
+            implements PeerAnswer {}
 }

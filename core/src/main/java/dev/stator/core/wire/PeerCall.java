@@ -1,10 +1,13 @@
 package dev.stator.core.wire;
 
+import dev.stator.generator.Signed;
 import dev.stator.generator.Tag;
+import dev.stator.generator.Tail;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one region asks of another about one global table. Every call may be repeated, delayed or
@@ -56,13 +59,59 @@ public sealed interface PeerCall<R extends PeerAnswer> {
     record ChangeTable(Target target, long generation, ReplicaChange.Decision decision)
             implements Control {}
 
-    /** Brings a client's Delete to the replica that it names. Only this call deletes a table. */
+    /**
+     * Brings a client's Delete to the replica that it names. No other kind of call deletes a table.
+     */
     @Tag(7)
     record DeleteReplica(Target target) implements Control {}
+
+    /** The same, with a number that keeps an earlier intent from confirming it. */
+    @Tag(12)
+    record DeleteReplicaOnce(Target target, @Signed long token) implements Control {}
 
     /** Tells that the caller has sent its last writes, and is no replica from now on. */
     @Tag(8)
     record Leave(Target target) implements Control {}
+
+    /**
+     * Asks whether a term of the caller's replicator may send writes.
+     *
+     * @param terms as they are saved, the caller's last
+     * @param site tells the caller's cluster from a copy that has other addresses
+     * @param knowsRestore whether the caller has saved a new epoch for the verdict RESTORED
+     */
+    @Tag(10)
+    record Introduce(
+            Target target, List<ReplicaProgress.Term> terms, String site, boolean knowsRestore)
+            implements PeerCall<PeerAnswer.Admission> {
+        @Override
+        public Class<PeerAnswer.Admission> answerType() {
+            return PeerAnswer.Admission.class;
+        }
+    }
+
+    /**
+     * Tells a region that it lacks a replica which is ACTIVE for the caller, and for how long that
+     * counts.
+     */
+    @Tag(14)
+    record ReportMissing(Target target, long validMillis)
+            implements PeerCall<PeerAnswer.Description> {
+        @Override
+        public Class<PeerAnswer.Description> answerType() {
+            return PeerAnswer.Description.class;
+        }
+    }
+
+    /** Reads one page of a table that the caller's region has removed, strongly consistent. */
+    @Tag(11)
+    record ReadRemoved(Target target, KeyRange range, boolean withItems)
+            implements PeerCall<PeerAnswer.RemovedPage> {
+        @Override
+        public Class<PeerAnswer.RemovedPage> answerType() {
+            return PeerAnswer.RemovedPage.class;
+        }
+    }
 
     /**
      * Stores each item or tombstone whose version is above the key's. It fails unless all are
@@ -71,19 +120,31 @@ public sealed interface PeerCall<R extends PeerAnswer> {
      * @param round the sender's, from before it read the items. A round that is more than one below
      *     the receiver's is refused, since the tombstones that would stop it may be purged
      * @param replacesEqual whether an item also replaces one of the same version
+     * @param term the sender's, if it was {@linkplain Introduce admitted}. A region that is known
+     *     to introduce its terms is refused without one
      */
-    @Tag(4)
-    record ApplyWrites(Target target, long round, List<VersionedItem> items, boolean replacesEqual)
+    @Tag({4, 13})
+    record ApplyWrites(
+            Target target,
+            long round,
+            List<VersionedItem> items,
+            boolean replacesEqual,
+            @Tail(since = FeatureLevel.FAILBACK) Optional<Long> term)
             implements PeerCall<PeerAnswer.Applied> {
         public static final int ITEMS_MAX = 1_000;
 
-        /** The sizes of all items but the last stay below this. */
+        /** The encoded bytes of all items but the last stay below this. */
         public static final int BYTES_MAX = 768 << 10;
 
         /** Answers a call whose round is too far below the receiver's. */
         public static final ApiError OUTDATED_ROUND =
                 new ApiError.Validation(
                         "The writes are older than the tombstones that this region keeps");
+
+        public ApplyWrites(
+                Target target, long round, List<VersionedItem> items, boolean replacesEqual) {
+            this(target, round, items, replacesEqual, Optional.empty());
+        }
 
         @Override
         public Class<PeerAnswer.Applied> answerType() {

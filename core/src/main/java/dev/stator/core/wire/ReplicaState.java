@@ -14,4 +14,5 @@ public record ReplicaState(
         ReplicaProgress progress,
         SequencedMap<String, ReplicaProgress> heard,
         List<String> formerIds,
-        ReplicatedTable status) {}
+        ReplicatedTable status,
+        Receipts receipts) {}

@@ -1,7 +1,6 @@
 package dev.stator.core.wire;
 
 import dev.stator.model.Item;
-import dev.stator.model.ItemSize;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.key.PlacementKey;
@@ -15,9 +14,9 @@ import java.util.Optional;
  * @param round that of the table where and when the delete was made; zero for an item
  */
 public record VersionedItem(PlacementKey key, Version version, Optional<Item> item, long round) {
-    /** Returns what it counts for in {@link PeerCall.ApplyWrites#BYTES_MAX}. */
+    /** Returns its encoded bytes, which count for {@link PeerCall.ApplyWrites#BYTES_MAX}. */
     public int sizeBytes() {
-        return key.bytes().size() + item.map(ItemSize::of).orElse(0);
+        return key.bytes().size() + item.map(ItemCodec::encodedBytes).orElse(0);
     }
 
     public KeyVersion keyVersion() {

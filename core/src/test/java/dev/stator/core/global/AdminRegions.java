@@ -56,6 +56,11 @@ final class AdminRegions {
     /** The pairs of regions that cannot reach each other, such as "ab". */
     private final Set<String> cut = new TreeSet<>();
 
+    /** Is run once, while the answer to a region's call back is on its way. */
+    @Nullable Runnable duringCallBack;
+
+    private int callsUnderWay;
+
     AdminRegions(String... names) {
         for (String name : names) {
             regions.put(name, new Region(name));
@@ -86,6 +91,7 @@ final class AdminRegions {
 
     final class Region implements Peers, ConsumerPort {
         final String name;
+        final List<String> duplicates = new ArrayList<>();
         final List<String> warnings = new ArrayList<>();
         SmallWorld world = new SmallWorld(1);
         int featureLevel = FeatureLevel.HIGHEST;
@@ -137,6 +143,15 @@ final class AdminRegions {
             return history.size();
         }
 
+        /** Returns a second cluster with this one's state and link, which no peer calls. */
+        Region aside() {
+            Region copy = new Region(name);
+            copy.history.clear();
+            copy.history.addAll(history);
+            copy.putBack(history.size());
+            return copy;
+        }
+
         void putBack(int copy) {
             List<Consumer<SmallWorld>> kept = List.copyOf(history.subList(0, copy));
             history.clear();
@@ -178,7 +193,7 @@ final class AdminRegions {
             saves++;
             record(it -> it.run(POLL_MILLIS));
             var listed = (AdminResponse.GlobalTables) admin(new AdminRequest.ListGlobalTables(0));
-            listed.tables().forEach(this::step);
+            listed.tables().stream().filter(GlobalTableState::isGlobal).forEach(this::step);
         }
 
         private void step(GlobalTableState state) {
@@ -271,6 +286,16 @@ final class AdminRegions {
         }
 
         @Override
+        public String site() {
+            return name;
+        }
+
+        @Override
+        public void noteDuplicate(String region) {
+            duplicates.add(region);
+        }
+
+        @Override
         public List<String> regionsOf(String accountId) {
             return regions.keySet().stream()
                     .filter(other -> !other.equals(name) && !strangers.contains(other))
@@ -289,7 +314,13 @@ final class AdminRegions {
                 failed.accept(new ApiError.AccessDenied("not shared"));
                 return;
             }
+            callsUnderWay++;
             Object ending = peer.end(new PeerRequest(name, call));
+            Runnable meanwhile = duringCallBack;
+            if (--callsUnderWay > 0 && meanwhile != null) {
+                duringCallBack = null;
+                meanwhile.run();
+            }
             if (!(ending instanceof PeerResponse(PeerAnswer answer))) {
                 failed.accept((ApiError) ending);
                 return;

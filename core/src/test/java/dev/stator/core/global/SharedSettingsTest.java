@@ -19,11 +19,13 @@ import dev.stator.core.admission.ThrottlingTag;
 import dev.stator.core.global.AdminRegions.Region;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.UpdateTableResponse;
+import dev.stator.core.operations.global.ChangeReplicasRequest;
 import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.core.operations.global.PeerResponse;
 import dev.stator.core.operations.tables.GlobalChanges;
 import dev.stator.core.operations.tables.SharedTables;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.ReplicaChange;
@@ -220,7 +222,8 @@ class SharedSettingsTest {
         other.poll();
         regions.settle();
 
-        assertThat(other.table()).isEqualTo(latest);
+        assertThat(other.table().withSettings(other.table().settings().withGlobal(null)))
+                .isEqualTo(latest.withSettings(latest.settings().withGlobal(null)));
         assertThat(SharedTables.of(restored.table()).schema())
                 .isEqualTo(SharedTables.of(latest).schema());
         assertThat(units(restored)).isEqualTo(units(other));
@@ -234,6 +237,11 @@ class SharedSettingsTest {
     @Test
     void aPeerSeesOnlySharedSettingsOfItsOwnTables() {
         createIn(regions, "a", "b");
+        b.run(
+                new ChangeReplicasRequest(
+                        AdminRegions.TABLE,
+                        b.global().own().id(),
+                        new ReplicaChange.Intend(1, "")));
         TableDescriptor before = SharedTables.of(b.table());
         set(b, new TableChange.Tags(new TreeMap<>(Map.of("team", "b")), List.of()));
         set(b, new TableChange.DeletionProtection(true));
@@ -257,6 +265,7 @@ class SharedSettingsTest {
     @Test
     void aPeerChangesOnlySharedSettingsAndEachCallActsOnce() {
         createIn(regions, "b", "a");
+        a.featureLevel = FeatureLevel.GLOBAL_TABLES; // It stores no intents.
         long generation = b.global().generation();
         var unshared = new ReplicaChange.Setting(new TableChange.DeletionProtection(true));
         assertThat(

@@ -189,6 +189,16 @@ abstract class ReplicatorFixture {
         }
 
         @Override
+        public String site() {
+            return region.name;
+        }
+
+        @Override
+        public void noteDuplicate(String name) {
+            warnings.add(name + " is duplicated");
+        }
+
+        @Override
         public List<String> regionsOf(String accountId) {
             return List.copyOf(regions.keySet());
         }

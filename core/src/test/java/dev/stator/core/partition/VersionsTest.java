@@ -14,6 +14,7 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StreamEntry;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ItemChange;
+import dev.stator.core.wire.LinkCodec;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
@@ -24,12 +25,14 @@ import dev.stator.core.wire.PartitionResponse.Conflict;
 import dev.stator.core.wire.PartitionResponse.ItemsRead;
 import dev.stator.core.wire.PartitionResponse.Page;
 import dev.stator.core.wire.PartitionResponse.Refused;
+import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.PeerCall.ApplyWrites;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.Version;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.key.KeyRange;
@@ -40,6 +43,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +51,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +86,85 @@ class VersionsTest {
         assertThat(here.of("a").version()).isEqualTo(new Version(NOW, "here", false));
         assertThat(here.writes()).containsExactly(here.of("a"));
         assertThat(host.store.get(StoreKey.of(LeaderFixture.TABLE_ID, key("a")))).startsWith(1);
+    }
+
+    @Test
+    void aClockThatWasAheadLeavesOtherKeysTheTimeOfTheirWrite() {
+        host.wallClockMillis += TimeUnit.DAYS.toMillis(1);
+        here.take(theirDelete("other", 5, 0));
+        here.take(theirPut("arrived", 5, 0));
+        host.wallClockMillis -= TimeUnit.DAYS.toMillis(1);
+        leader.call(put("new", 1));
+        leader.call(put("arrived", 1));
+
+        assertThat(here.take(theirDelete("new", NOW + 1, 0))).isTrue();
+        assertThat(here.take(theirPut("arrived", NOW + 1, 2))).isTrue();
+    }
+
+    @Test
+    void anItemFromBeforeTheTableWasGlobalHasTheTimeOfItsWrite() {
+        here.define(null);
+        host.wallClockMillis += TimeUnit.DAYS.toMillis(1);
+        leader.call(put("other", 1));
+        leader.call(delete("other"));
+        host.wallClockMillis -= TimeUnit.DAYS.toMillis(1);
+        leader.call(put("a", 1));
+        here.round(0);
+
+        assertThat(here.of("a").version()).isEqualTo(new Version(NOW, "here", false));
+    }
+
+    @Test
+    void aPageIsBoundedByTheBytesOfItsEncoding() {
+        var numbers =
+                new AttributeValue.NumberSet(
+                        IntStream.range(10, 100)
+                                .mapToObj(n -> DecimalNumber.of(n * 10_000_000_000_000_000L))
+                                .collect(Collectors.toCollection(LinkedHashSet::new)));
+        for (String pk : List.of("a", "b", "c")) {
+            here.take(
+                    theirs(
+                            pk,
+                            5,
+                            Item.of(
+                                    Map.of(
+                                            "pk",
+                                            new AttributeValue.S(pk),
+                                            "v",
+                                            new AttributeValue.L(
+                                                    Collections.nCopies(1_700, numbers))))));
+        }
+
+        List<VersionedItem> page = ((ItemsRead) leader.call(new ReadItems(KeyRange.ALL))).items();
+        assertThat(
+                        LinkCodec.encode(
+                                        new ApplyWrites(
+                                                new PeerCall.Target("", "", "", ""),
+                                                0,
+                                                page,
+                                                false))
+                                .length)
+                .isLessThan(LinkCodec.BYTES_MAX);
+        assertThat(here.all()).hasSize(3);
+    }
+
+    @Test
+    void aTableWithoutPeersKeepsVersionsAndTakesOnlyTheOperatorsWrites() {
+        here.define(new GlobalTable.Definition("here", 0, List.of()));
+        leader.call(put("a", 1));
+        assertThat(here.writes()).isEmpty();
+
+        assertThat(leader.call(replicated(theirDelete("a", NOW + 1, 0), PEER, 0, false)))
+                .isEqualTo(Refusals.UNKNOWN_REPLICA);
+        assertThat(
+                        here.isWritten(
+                                replicated(
+                                        theirDelete("a", NOW + 1, 0),
+                                        GlobalTable.Definition.OPERATOR,
+                                        0,
+                                        false)))
+                .isTrue();
+        assertThat(here.all()).containsExactly(theirDelete("a", NOW + 1, 0));
     }
 
     @Test
@@ -331,7 +415,7 @@ class VersionsTest {
         here.define(null);
         assertThat(leader.call(replicated(write, PEER, 5, false)))
                 .isEqualTo(Refusals.UNKNOWN_REPLICA);
-        assertThat(leader.call(new ReadItems(KeyRange.ALL))).isEqualTo(Refusals.UNKNOWN_REPLICA);
+        assertThat(here.all()).containsExactly(write);
     }
 
     @Test
@@ -351,7 +435,6 @@ class VersionsTest {
         assertThat(here.all()).isEmpty();
         assertThat(StreamEntry.isTold(leader.log.getLast())).isFalse();
 
-        host.wallClockMillis -= 6;
         leader.partition.stopLeading();
         leader.lead();
         host.completeScans();

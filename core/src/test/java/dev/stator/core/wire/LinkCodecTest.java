@@ -118,16 +118,16 @@ class LinkCodecTest {
                                 () -> LinkCodec.decodeCall(framed(200, 1)))
                         .answer();
 
-        assertThat(refusal).isEqualTo(framed(0, 1, 1));
+        assertThat(refusal).isEqualTo(framed(0, 1, 2));
         assertThat(outcome(CALL, framed(0, 3, 4)).toString())
-                .contains("link versions 3 to 4, and this one has 1 to 1");
+                .contains("link versions 3 to 4, and this one has 1 to 2");
     }
 
     @Test
     void anUnknownCallIsRefusedWithBothVersions() {
         assertThat(refusalOf(framed(1, 99)).toString())
                 .contains(
-                        "link version 1 cannot read this call of link version 1: unknown tag of PeerCall: 99");
+                        "link version 2 cannot read this call of link version 1: unknown tag of PeerCall: 99");
     }
 
     @Test

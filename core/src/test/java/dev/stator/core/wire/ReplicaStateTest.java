@@ -8,6 +8,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.admin.ReplicationCall.Copy;
 import dev.stator.model.admin.ReplicationCall.Finding;
+import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.State;
@@ -57,13 +58,15 @@ class ReplicaStateTest {
                         Optional.of(TIME),
                         17,
                         18,
-                        FINDINGS);
+                        FINDINGS,
+                        Lag.NONE);
         ReplicaState state =
                 new ReplicaState(
                         progress,
                         new TreeMap<>(Map.of("b", ReplicaProgress.NONE)),
                         List.of("c"),
-                        new ReplicatedTable("1", "t", "a", 19, TIME, true, 20, List.of(peer)));
+                        new ReplicatedTable("1", "t", "a", 19, TIME, true, 20, List.of(peer)),
+                        Receipts.NONE);
         AttributeValue stored =
                 ProgressStore.encode(writer -> DerivedCodec.writeReplicaState(writer, state));
         Item item = Item.of(Map.of(ProgressStore.STATE, stored));
@@ -72,6 +75,22 @@ class ReplicaStateTest {
                 .isEqualTo(
                         "01010162010805060000000000000007010161080901000000000000000a0b0c01020302016101620d010162000000000001016301310174016113d00f0114010162080101630e0f01d00f00011001d00f111201d00f016b013101610001660101300162010130");
         assertThat(ProgressStore.decode(item, DerivedCodec::readReplicaState)).contains(state);
+
+        ReplicaState later =
+                new ReplicaState(
+                        progress,
+                        state.heard(),
+                        state.formerIds(),
+                        state.status(),
+                        new Receipts(List.of(new Receipts.Receipt("b", true, 21))));
+        AttributeValue longer =
+                ProgressStore.encode(writer -> DerivedCodec.writeReplicaState(writer, later));
+        assertThat(hex(longer)).isEqualTo(hex(stored) + "01620115");
+        assertThat(
+                        ProgressStore.decode(
+                                Item.of(Map.of(ProgressStore.STATE, longer)),
+                                DerivedCodec::readReplicaState))
+                .contains(later);
     }
 
     @Test

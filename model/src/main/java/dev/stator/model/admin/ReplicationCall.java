@@ -1,5 +1,7 @@
 package dev.stator.model.admin;
 
+import dev.stator.generator.Default;
+import dev.stator.generator.Inline;
 import dev.stator.generator.Tag;
 import dev.stator.generator.Withers;
 import java.time.Instant;
@@ -13,7 +15,53 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     /**
      * @param lastTable where the next page begins; empty on the last one
      */
-    record Replication(List<ReplicatedTable> tables, Optional<String> lastTable) {}
+    record Replication(
+            List<ReplicatedTable> tables,
+            Optional<String> lastTable,
+            @Default("[]") List<EndedTable> ended,
+            @Default("[]") List<RemovedReplica> removed,
+            @Default("[]") List<LostReplica> lost) {}
+
+    /**
+     * A table that another region lists with a replica here, which this one lacks. There is one for
+     * each such region.
+     */
+    record LostReplica(String account, String table, String region) {
+        public String describe() {
+            return "region " + region + " lists a replica here, which this region has lost";
+        }
+    }
+
+    /**
+     * A table that has become regional, and waits for an operator to accept that.
+     *
+     * @param endedBy the region that has told of a removal
+     * @param incomplete whether it was still being filled, and so is closed
+     */
+    record EndedTable(String account, String table, Optional<String> endedBy, boolean incomplete) {
+        public String describe() {
+            return endedBy.map(region ->
+                            "its replication has ended after a remove-region elsewhere, as "
+                                    + region
+                                    + " tells")
+                            .orElse("it has lost its other regions")
+                    + (incomplete
+                            ? "; it may lack items, and stays CREATING"
+                            : "; its writes reach no other region");
+        }
+    }
+
+    /**
+     * @param keepsVersions whether this region can still tell which of the two has the later write
+     * @param removedHere whether this region is the one that was removed
+     */
+    record RemovedReplica(
+            String account,
+            String table,
+            String region,
+            Instant since,
+            boolean keepsVersions,
+            boolean removedHere) {}
 
     /** Has all regions of a global table compare their items with each other's. */
     record VerifyReplication(String account, String table)
@@ -42,13 +90,13 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
             List<PeerRegion> peers) {}
 
     /**
-     * The replication from this region to another.
+     * The replication between this region and another.
      *
      * @param cause why it does not work
      * @param latencyMillis the age of the oldest write that the peer has not acknowledged
      * @param pendingRecords an estimate from sequence numbers, which also count other entries
      * @param arrivedUpTo the peer has all writes that were acknowledged here before this time
-     * @param receivedUpTo the same for the peer's writes, by the peer's clock
+     * @param receivedUpTo this region has all writes that the peer acknowledged before this time
      * @param round the peer's, if it has answered
      * @param verified when this region last finished comparing its items with the peer's
      * @param findingCount all differences that this region has found in the peer
@@ -68,8 +116,17 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
             Optional<Instant> verified,
             long findingCount,
             long peerFindingCount,
-            List<Finding> findings)
+            List<Finding> findings,
+            @Inline Lag lag)
             implements ReplicationCallPeerRegionWithers {
+        /** A peer is behind once a write waits for it this long. */
+        public static final long BEHIND_MILLIS = 60_000;
+
+        /** Returns whether the writes reach the peer, but late. */
+        public boolean isBehind() {
+            return state.isWorking() && state != State.SEEDING && latencyMillis > BEHIND_MILLIS;
+        }
+
         public static PeerRegion starting(String region) {
             return new PeerRegion(
                     region,
@@ -83,8 +140,25 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
                     Optional.empty(),
                     0,
                     0,
-                    List.of());
+                    List.of(),
+                    Lag.NONE);
         }
+    }
+
+    /**
+     * How far this region is behind a peer. It is worked out for each answer, and never stored.
+     *
+     * @param stalenessMillis the age of the oldest write of the peer that it may lack; empty while
+     *     this replica is being filled, or a new peer has not answered
+     * @param stale whether that is far above what it is with a working link
+     * @param caughtUp whether the link works, the staleness is normal, and all writes from before
+     *     the last outage are here
+     */
+    record Lag(
+            Optional<Long> stalenessMillis,
+            @Default("false") boolean stale,
+            @Default("false") boolean caughtUp) {
+        public static final Lag NONE = new Lag(Optional.empty(), false, false);
     }
 
     /**
@@ -131,7 +205,7 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
         /** The peer has no such replica. */
         @Tag(6)
         MISSING,
-        /** One of the two regions was restored from old copies, and its writes are refused. */
+        /** One of the two regions was restored from old copies, or this one is a second cluster. */
         @Tag(7)
         REFUSED,
         /** The peer answers, but reads here or writes there fail. */

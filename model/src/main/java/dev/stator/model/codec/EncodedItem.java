@@ -58,6 +58,10 @@ public final class EncodedItem implements Item.Form {
         ItemCodec.visitItem(reader(), visitor);
     }
 
+    int length() {
+        return to - from;
+    }
+
     void writeTo(BinaryWriter writer) {
         writer.writeRaw(array, from, to - from);
     }

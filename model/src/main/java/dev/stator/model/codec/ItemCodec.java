@@ -75,6 +75,13 @@ public final class ItemCodec {
         writeEntries(writer, item.attributes());
     }
 
+    /** Returns how many bytes {@link #write(BinaryWriter, Item)} writes. */
+    public static int encodedBytes(Item item) {
+        return item.form() instanceof EncodedItem encoded
+                ? encoded.length()
+                : encode(item).length - 1;
+    }
+
     /** Reads at most so many of an item's first attributes. */
     public static Item readFirst(BinaryReader reader, int attributes) {
         int count = Math.min(attributes, reader.readCount(MIN_ENTRY_BYTES));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one replica knows of its global table.
@@ -15,6 +16,9 @@ import java.util.function.UnaryOperator;
  * @param round counts the passes that all regions have completed; it tells when tombstones may go
  * @param replicas all of them, including this one. The first one decides on changes
  * @param disassociationProtection of this replica only
+ * @param capacityMillis when its capacity was last changed; the latest change wins. Zero if that is
+ *     not known
+ * @param intent this replica's last one; null before the first
  */
 @Withers
 public record GlobalTable(
@@ -22,7 +26,9 @@ public record GlobalTable(
         long generation,
         long round,
         List<Replica> replicas,
-        boolean disassociationProtection)
+        boolean disassociationProtection,
+        long capacityMillis,
+        @Nullable Intent intent)
         implements GlobalTableWithers {
     /** A tombstone is purged once its round is this far below the table's. */
     public static final int TOMBSTONE_ROUNDS = 7;
@@ -34,20 +40,65 @@ public record GlobalTable(
     }
 
     public GlobalTable(String region, long generation, long round, List<Replica> replicas) {
-        this(region, generation, round, replicas, true);
+        this(region, generation, round, replicas, true, 0, null);
+    }
+
+    /**
+     * What a replica stores before it asks another one for a change. That one reads it back, so a
+     * copy of a region can ask for nothing. It also promises that the replica takes no deletion of
+     * a lower number.
+     *
+     * @param digest of the call
+     */
+    public record Intent(long number, String digest) {
+        /** Tells a peer that the region stores intents, and has none. */
+        public static final Intent NONE = new Intent(0, "");
     }
 
     /**
      * The table in one region.
      *
      * @param id differs from that of every other replica, also of an earlier one in this region
+     * @param reachedGeneration the last one that this peer was seen to have in full; zero if it is
+     *     not known
      */
     @Withers
-    public record Replica(String region, String id, Status status, ReplicaOverrides overrides)
+    public record Replica(
+            String region,
+            String id,
+            Status status,
+            ReplicaOverrides overrides,
+            long reachedGeneration,
+            Fault fault)
             implements GlobalTableReplicaWithers {
         public Replica(String region, String id, Status status) {
             this(region, id, status, ReplicaOverrides.NONE);
         }
+
+        public Replica(String region, String id, Status status, ReplicaOverrides overrides) {
+            this(region, id, status, overrides, 0, Fault.NONE);
+        }
+
+        public boolean lacks(long generation) {
+            return reachedGeneration > 0 && reachedGeneration < generation;
+        }
+
+        /** Returns it without what only this region has seen of it. */
+        public Replica asShared() {
+            return new Replica(region, id, status, overrides);
+        }
+    }
+
+    /** Why a replica that has not left takes no part. */
+    public enum Fault {
+        @Tag(0)
+        NONE,
+        /** Its region answers, and has no such table. */
+        @Tag(1)
+        MISSING,
+        /** It is from old copies, or in a second cluster. */
+        @Tag(2)
+        REFUSED
     }
 
     /** Each replica decides on its own status, and the others copy it. */
@@ -72,37 +123,107 @@ public record GlobalTable(
      * @param ids of the replicas that have left or were removed, the latest last
      * @param round where the rounds go on if the table becomes global again
      * @param seededMillis when other regions had filled the table; zero if it began in this one
+     * @param removals the last one of each region
+     * @param endedBy the region whose operator has made the table regional; empty once this
+     *     region's has accepted that
+     * @param isIncomplete whether it became regional before it was filled. It stays closed until an
+     *     operator accepts that
      */
-    public record Former(List<String> ids, long round, long seededMillis) {
+    @Withers
+    public record Former(
+            List<String> ids,
+            long round,
+            long seededMillis,
+            List<Removal> removals,
+            String endedBy,
+            boolean isIncomplete)
+            implements GlobalTableFormerWithers {
         public static final int IDS_MAX = 32;
         public static final Former NONE = new Former(List.of(), 0, 0);
 
         public Former {
             ids = List.copyOf(ids);
+            removals = List.copyOf(removals);
+        }
+
+        public Former(List<String> ids, long round, long seededMillis) {
+            this(ids, round, seededMillis, List.of(), "", false);
         }
 
         public Former with(String id, long presentRound) {
-            List<String> all = new ArrayList<>(ids);
-            all.add(id);
-            return new Former(
-                    all.subList(Math.max(0, all.size() - IDS_MAX), all.size()),
-                    presentRound,
-                    seededMillis);
+            return withIds(appended(ids, id)).withRound(presentRound);
         }
 
-        public Former seededAt(long millis) {
-            return new Former(ids, round, millis);
+        public Former with(Removal removal) {
+            return withRemovals(appended(withoutRemovalOf(removal.region()).removals, removal));
+        }
+
+        public Former withoutRemovalOf(String region) {
+            return withRemovals(
+                    removals.stream().filter(it -> !it.region().equals(region)).toList());
+        }
+
+        private static <T> List<T> appended(List<T> earlier, T last) {
+            List<T> all = new ArrayList<>(earlier);
+            all.add(last);
+            return all.subList(Math.max(0, all.size() - IDS_MAX), all.size());
+        }
+
+        public boolean hasLostRegions() {
+            return !removals.isEmpty() || isIncomplete;
+        }
+
+        public Optional<Removal> removalOf(String region) {
+            return removals.stream().filter(it -> it.region().equals(region)).findFirst();
+        }
+
+        /** Returns a removal for which the table keeps its versions and all tombstones. */
+        public Optional<Removal> keptRemoval() {
+            return removals.stream().filter(Removal::keepsVersions).findFirst();
         }
     }
 
     /**
+     * A replica that was parted from this one without a last exchange of writes. Both sides have
+     * one.
+     *
+     * @param ownRegion and {@code ownId} are those that this table had
+     * @param round this table's at the time. Its tombstones of much earlier rounds were purged
+     * @param roundBeganMillis no tombstone from after this time was purged
+     * @param arrivedUpToMillis the other's writes from before this time had arrived; zero if that
+     *     is not known
+     * @param hasEndedHere whether another region's operator has thereby made this table regional
+     */
+    @Withers
+    public record Removal(
+            String region,
+            String id,
+            String ownRegion,
+            String ownId,
+            long round,
+            long roundBeganMillis,
+            long arrivedUpToMillis,
+            long sinceMillis,
+            boolean keepsVersions,
+            boolean hasEndedHere)
+            implements GlobalTableRemovalWithers {}
+
+    /**
      * What the partitions must know.
      *
-     * @param peerIds the replicas whose writes they take
+     * @param peerIds the replicas whose writes they take; none while a regional table keeps
+     *     versions
      */
     public record Definition(String region, long round, List<String> peerIds) {
+        /** Stands for the sender of the writes that an operator fetches from a removed region. */
+        public static final String OPERATOR = "";
+
         public Definition {
             peerIds = List.copyOf(peerIds);
+        }
+
+        public boolean takesWritesOf(String replicaId) {
+            return peerIds.contains(replicaId) || replicaId.equals(OPERATOR);
         }
     }
 
@@ -135,6 +256,11 @@ public record GlobalTable(
     /** Returns whether no replica is being added or is leaving. */
     public boolean isSettled() {
         return replicas.stream().allMatch(replica -> replica.status() == Status.ACTIVE);
+    }
+
+    /** Returns whether a peer still lacks a change of the shared settings. */
+    public boolean isChangeUnderWay() {
+        return replicas.stream().anyMatch(it -> it.lacks(generation));
     }
 
     public GlobalTable withEach(UnaryOperator<Replica> change) {

@@ -14,23 +14,36 @@ final class GlobalTableCodec {
     private GlobalTableCodec() {}
 
     static void write(FieldWriter writer, @Nullable GlobalTable global) {
-        if (global != null) {
-            writer.record(
-                    GLOBAL,
-                    new FieldWriter()
-                            .string("Region", global.region())
-                            .number("Generation", global.generation())
-                            .number("Round", global.round())
-                            .bool("DisassociationProtection", global.disassociationProtection())
-                            .records(
-                                    "Replicas", global.replicas(), GlobalTableCodec::writeReplica));
+        if (global == null) {
+            return;
         }
+        FieldWriter fields =
+                new FieldWriter()
+                        .string("Region", global.region())
+                        .number("Generation", global.generation())
+                        .number("Round", global.round())
+                        .bool("DisassociationProtection", global.disassociationProtection())
+                        .records("Replicas", global.replicas(), GlobalTableCodec::writeReplica);
+        if (global.capacityMillis() != 0) {
+            fields.number("CapacityChanged", global.capacityMillis());
+        }
+        GlobalTable.Intent intent = global.intent();
+        if (intent != null) {
+            fields.number("IntentNumber", intent.number()).string("IntentDigest", intent.digest());
+        }
+        writer.record(GLOBAL, fields);
     }
 
     private static void writeReplica(FieldWriter writer, GlobalTable.Replica replica) {
         writer.string("Region", replica.region())
                 .string("Id", replica.id())
                 .constant("Status", replica.status());
+        if (replica.reachedGeneration() != 0) {
+            writer.number("Reached", replica.reachedGeneration());
+        }
+        if (replica.fault() != GlobalTable.Fault.NONE) {
+            writer.constant("Fault", replica.fault());
+        }
         ReplicaOverrides overrides = replica.overrides();
         writer.string("KmsKeyId", overrides.kmsKeyId());
         if (overrides.tableClass() != null) {
@@ -48,14 +61,37 @@ final class GlobalTableCodec {
     }
 
     static void writeFormer(FieldWriter writer, GlobalTable.Former former) {
-        if (!former.equals(GlobalTable.Former.NONE)) {
-            writer.record(
-                    FORMER,
-                    new FieldWriter()
-                            .strings("Ids", former.ids())
-                            .number("Round", former.round())
-                            .number("Seeded", former.seededMillis()));
+        if (former.equals(GlobalTable.Former.NONE)) {
+            return;
         }
+        FieldWriter fields =
+                new FieldWriter()
+                        .strings("Ids", former.ids())
+                        .number("Round", former.round())
+                        .number("Seeded", former.seededMillis());
+        if (!former.removals().isEmpty()) {
+            fields.records("Removals", former.removals(), GlobalTableCodec::writeRemoval);
+        }
+        if (!former.endedBy().isEmpty()) {
+            fields.string("EndedBy", former.endedBy());
+        }
+        if (former.isIncomplete()) {
+            fields.bool("Incomplete", true);
+        }
+        writer.record(FORMER, fields);
+    }
+
+    private static void writeRemoval(FieldWriter writer, GlobalTable.Removal removal) {
+        writer.string("Region", removal.region())
+                .string("Id", removal.id())
+                .string("OwnRegion", removal.ownRegion())
+                .string("OwnId", removal.ownId())
+                .number("Round", removal.round())
+                .number("RoundBegan", removal.roundBeganMillis())
+                .number("ArrivedUpTo", removal.arrivedUpToMillis())
+                .number("Since", removal.sinceMillis())
+                .bool("KeepsVersions", removal.keepsVersions())
+                .bool("EndedHere", removal.hasEndedHere());
     }
 
     static GlobalTable.Former readFormer(FieldReader table) {
@@ -64,7 +100,28 @@ final class GlobalTableCodec {
         }
         FieldReader reader = table.record(FORMER);
         return new GlobalTable.Former(
-                reader.strings("Ids"), reader.number("Round"), reader.number("Seeded"));
+                reader.strings("Ids"),
+                reader.number("Round"),
+                reader.number("Seeded"),
+                reader.has("Removals")
+                        ? reader.records("Removals", GlobalTableCodec::readRemoval)
+                        : List.of(),
+                reader.has("EndedBy") ? reader.string("EndedBy") : "",
+                reader.has("Incomplete") && reader.bool("Incomplete"));
+    }
+
+    private static GlobalTable.Removal readRemoval(FieldReader reader) {
+        return new GlobalTable.Removal(
+                reader.string("Region"),
+                reader.string("Id"),
+                reader.string("OwnRegion"),
+                reader.string("OwnId"),
+                reader.number("Round"),
+                reader.number("RoundBegan"),
+                reader.number("ArrivedUpTo"),
+                reader.number("Since"),
+                reader.bool("KeepsVersions"),
+                reader.bool("EndedHere"));
     }
 
     static @Nullable GlobalTable read(FieldReader table) {
@@ -77,7 +134,12 @@ final class GlobalTableCodec {
                 reader.number("Generation"),
                 reader.number("Round"),
                 reader.records("Replicas", GlobalTableCodec::readReplica),
-                reader.bool("DisassociationProtection"));
+                reader.bool("DisassociationProtection"),
+                reader.has("CapacityChanged") ? reader.number("CapacityChanged") : 0,
+                reader.has("IntentNumber")
+                        ? new GlobalTable.Intent(
+                                reader.number("IntentNumber"), reader.string("IntentDigest"))
+                        : null);
     }
 
     private static GlobalTable.Replica readReplica(FieldReader reader) {
@@ -85,7 +147,11 @@ final class GlobalTableCodec {
                 reader.string("Region"),
                 reader.string("Id"),
                 reader.constant("Status", GlobalTable.Status.class),
-                readOverrides(reader));
+                readOverrides(reader),
+                reader.has("Reached") ? reader.number("Reached") : 0,
+                reader.has("Fault")
+                        ? reader.constant("Fault", GlobalTable.Fault.class)
+                        : GlobalTable.Fault.NONE);
     }
 
     private static ReplicaOverrides readOverrides(FieldReader reader) {

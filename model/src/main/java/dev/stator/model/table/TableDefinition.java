@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stream null where the table never had a stream
  * @param timeToLive null where items never expired
- * @param global null unless the table has replicas in other regions
+ * @param global null unless the table has replicas in other regions, or keeps versions after a
+ *     removal
  */
 public record TableDefinition(
         TableSchema schema,
@@ -30,11 +32,18 @@ public record TableDefinition(
 
     public static TableDefinition of(TableDescriptor table) {
         GlobalTable global = table.settings().global();
+        GlobalTable.Former former = table.settings().former();
         return new TableDefinition(
                 table.schema(),
                 table.settings().stream(),
                 table.settings().timeToLive(),
-                global == null ? null : global.definition());
+                global != null
+                        ? global.definition()
+                        : former.keptRemoval()
+                                .map(it ->
+                                        new GlobalTable.Definition(
+                                                it.ownRegion(), former.round(), List.of()))
+                                .orElse(null));
     }
 
     /** Whether partitions must know more than the table's keys and local indexes. */

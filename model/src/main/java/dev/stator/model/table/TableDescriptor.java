@@ -59,19 +59,19 @@ public record TableDescriptor(
                 settings.former().seededMillis());
     }
 
-    /** Returns whether other regions are still seeding the table. */
+    /** Returns whether other regions have not finished seeding the table. */
     public boolean isNewReplica() {
         GlobalTable global = settings.global();
-        return global != null && global.own().status() == GlobalTable.Status.CREATING;
+        return global == null
+                ? settings.former().isIncomplete()
+                : global.own().status() == GlobalTable.Status.CREATING;
     }
 
-    /**
-     * Returns the status that clients see. It includes the changes of a global table's replicas.
-     */
+    /** Returns the status that admits changes. It includes those of a global table's replicas. */
     public TableStatus shownStatus() {
         GlobalTable global = settings.global();
         if (global == null) {
-            return status;
+            return isNewReplica() && status != TableStatus.DELETING ? TableStatus.CREATING : status;
         }
         return switch (global.own().status()) {
             case CREATING -> TableStatus.CREATING;
@@ -80,13 +80,24 @@ public record TableDescriptor(
         };
     }
 
+    /** Returns the status in descriptions. It also tells of other regions, and refuses nothing. */
+    public TableStatus describedStatus() {
+        GlobalTable global = settings.global();
+        TableStatus shown = shownStatus();
+        if (global == null || shown != TableStatus.ACTIVE) {
+            return shown;
+        }
+        if (global.own().fault() == GlobalTable.Fault.REFUSED) {
+            return TableStatus.REPLICATION_NOT_AUTHORIZED;
+        }
+        return global.isChangeUnderWay() ? TableStatus.UPDATING : shown;
+    }
+
     /** Returns whether clients may read and write items. */
     public boolean servesItems() {
         GlobalTable global = settings.global();
         GlobalTable.Status own = global == null ? GlobalTable.Status.ACTIVE : global.own().status();
-        return status.servesItems()
-                && own != GlobalTable.Status.CREATING
-                && own != GlobalTable.Status.DELETING;
+        return status.servesItems() && !isNewReplica() && own != GlobalTable.Status.DELETING;
     }
 
     /** Returns whether a restore keeps the table closed to clients. */

@@ -2,6 +2,7 @@ package dev.stator.server.config;
 
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.canary.CanaryTiming;
+import dev.stator.core.global.Replicator;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.storage.disk.FileDisk;
 import java.util.Optional;
@@ -104,6 +105,11 @@ public enum JavaProperty {
             Form.POSITIVE,
             TimeUnit.DAYS.toMillis(1),
             "The shortest time between two verifications of a global table's regions. Tombstones are purged after seven."),
+    KEEP_VERSIONS_MILLIS(
+            "stator.keepVersionsMillis",
+            Form.POSITIVE,
+            Replicator.Timing.DEFAULT.keepMillis(),
+            "For how long a table keeps its versions and tombstones after remove-region."),
     CANARY_PRESENCE_MILLIS(
             "stator.canaryPresenceMillis",
             Form.ANY,

@@ -9,6 +9,7 @@ import dev.stator.server.availability.Watch;
 import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
+import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
@@ -20,6 +21,7 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.link.RegionLinks;
+import dev.stator.server.link.Site;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.Scrape;
 import dev.stator.server.monitoring.ArchiveMetrics;
@@ -48,6 +50,7 @@ import dev.stator.server.triggers.FunctionCatalog;
 import dev.stator.server.triggers.Triggers;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -115,6 +118,9 @@ final class EmbeddedRegion {
         link =
                 new RegionLinks(
                         plan.access().regionName(),
+                        plan.data() instanceof DataLocation.Directory(Path root)
+                                ? Site.ofDirectory(root)
+                                : Site.unique(),
                         plan.peers(),
                         host.memory,
                         () -> FeatureLevel.HIGHEST,

@@ -69,6 +69,7 @@ final class ApiFrontDoor {
     private final BrowserAccess browsers;
     private final Optional<ConsoleDoor> console;
     private final LinkDoor link;
+    private final CaughtUpDoor caughtUp;
     private final StsDoor sts;
 
     ApiFrontDoor(
@@ -85,6 +86,7 @@ final class ApiFrontDoor {
         browsers = config.browsers();
         console = config.console().map(ConsoleDoor::new);
         link = new LinkDoor(config.peers());
+        caughtUp = new CaughtUpDoor(config.peers());
         sts = new StsDoor(config.sessions(), verifier.isPermissive());
     }
 
@@ -156,6 +158,9 @@ final class ApiFrontDoor {
         } else if (reads && target.pathAndQuery().equals(READY)) {
             probe(exchange);
             return;
+        } else if (reads && CaughtUpDoor.takes(target)) {
+            answerCaughtUp(exchange, target);
+            return;
         } else if (method.equals(HttpMethod.OPTIONS) && exchange.origin() != null) {
             exchange.respond(HttpResponses.preflight(exchange, request));
             return;
@@ -191,7 +196,17 @@ final class ApiFrontDoor {
         return exchange.origin() != null
                 || !(method.equals(HttpMethod.POST)
                         || target.isRoot()
-                        || target.pathAndQuery().equals(READY));
+                        || target.pathAndQuery().equals(READY)
+                        || CaughtUpDoor.takes(target));
+    }
+
+    private void answerCaughtUp(Exchange exchange, RequestTarget target) {
+        exchange.asksReadiness();
+        var _ =
+                caughtUp.obstacle(target)
+                        .thenAccept(found ->
+                                exchange.respondInLoop(
+                                        () -> HttpResponses.caughtUp(exchange, found)));
     }
 
     private static boolean isOfLink(RequestTarget target) {

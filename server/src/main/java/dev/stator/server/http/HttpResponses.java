@@ -175,10 +175,20 @@ final class HttpResponses {
     }
 
     static Response forbidden(Exchange exchange, String reason) {
-        return new Response(
-                        HttpResponseStatus.FORBIDDEN,
-                        exchange.requestId(),
-                        text(ascii(reason + "\n")))
+        return plain(HttpResponseStatus.FORBIDDEN, exchange, reason);
+    }
+
+    static Response caughtUp(Exchange exchange, Optional<String> obstacle) {
+        return obstacle.map(why ->
+                        plain(
+                                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                                exchange,
+                                "not caught up: " + why))
+                .orElseGet(() -> plain(HttpResponseStatus.OK, exchange, "caught up"));
+    }
+
+    private static Response plain(HttpResponseStatus status, Exchange exchange, String line) {
+        return new Response(status, exchange.requestId(), text(ascii(line + "\n")))
                 .with(CONTENT_TYPE, ascii("text/plain"));
     }
 

@@ -21,16 +21,35 @@ final class ReplicaWriter {
         for (GlobalTable.Replica replica : global.peers()) {
             out.writeStartObject();
             out.writeStringProperty("RegionName", replica.region());
-            out.writeStringProperty(
-                    "ReplicaStatus",
-                    replica.status() == GlobalTable.Status.DISASSOCIATING
-                            ? "UPDATING"
-                            : replica.status().name());
+            writeStatus(replica, global.generation(), out);
             out.writeStringProperty(SETTINGS_MODE, WITH_OVERRIDES);
             write(replica.overrides(), out);
             out.writeEndObject();
         }
         out.writeEndArray();
+    }
+
+    private static void writeStatus(
+            GlobalTable.Replica replica, long generation, JsonGenerator out) {
+        String status =
+                switch (replica.status()) {
+                    case CREATING, DELETING -> replica.status().name();
+                    case DISASSOCIATING -> "UPDATING";
+                    case ACTIVE ->
+                            switch (replica.fault()) {
+                                case NONE -> replica.lacks(generation) ? "UPDATING" : "ACTIVE";
+                                case MISSING -> "REGION_DISABLED";
+                                case REFUSED -> "REPLICATION_NOT_AUTHORIZED";
+                            };
+                };
+        out.writeStringProperty("ReplicaStatus", status);
+        if (replica.fault() != GlobalTable.Fault.NONE) {
+            out.writeStringProperty(
+                    "ReplicaStatusDescription",
+                    replica.fault() == GlobalTable.Fault.MISSING
+                            ? "The Region has lost its replica"
+                            : "The replica was restored from old copies, and its writes are refused");
+        }
     }
 
     private static void write(ReplicaOverrides overrides, JsonGenerator out) {

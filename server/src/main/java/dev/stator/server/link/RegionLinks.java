@@ -58,7 +58,10 @@ public final class RegionLinks implements AutoCloseable {
     private final List<PeerEntry> peers;
     private final long memoryBytes;
     private final ConsumerLoop loop;
+    private final Site site;
     private final LinkGate gate;
+    private final Duplicates duplicates;
+    private final CaughtUpCheck caughtUp;
     private final SequencedMap<String, PeerClient> clients = new LinkedHashMap<>();
     private volatile @Nullable Replicator replicator;
     private volatile ReplicationReport report;
@@ -70,6 +73,7 @@ public final class RegionLinks implements AutoCloseable {
      */
     public RegionLinks(
             String region,
+            Site site,
             List<PeerEntry> peers,
             MemoryBudget memory,
             IntSupplier featureLevel,
@@ -79,7 +83,10 @@ public final class RegionLinks implements AutoCloseable {
         memoryBytes = memory.replicationBytes();
         loop = new ConsumerLoop("replicator", featureLevel, router);
         gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop.timer());
-        report = new ReplicationReport(region, List.of(), 0);
+        this.site = site;
+        duplicates = new Duplicates(region);
+        caughtUp = new CaughtUpCheck(loop.requestsIn(region), loop.timer(), System::nanoTime);
+        report = new ReplicationReport(region, List.of(), List.of(), 0);
         for (PeerEntry peer : peers) {
             PeerClient client =
                     new PeerClient(
@@ -118,7 +125,8 @@ public final class RegionLinks implements AutoCloseable {
                         new PeerAccess(
                                 keysOfCallsFrom(peer),
                                 peer::allows,
-                                () -> gate.pass(peer.region())))
+                                () -> gate.pass(peer.region()),
+                                caughtUp::obstacle))
                 .toList();
     }
 
@@ -138,6 +146,16 @@ public final class RegionLinks implements AutoCloseable {
 
         OwnedPeers(Executor owner) {
             this.owner = owner;
+        }
+
+        @Override
+        public String site() {
+            return site.digest();
+        }
+
+        @Override
+        public void noteDuplicate(String name) {
+            duplicates.note(name, System.nanoTime());
         }
 
         @Override
@@ -173,7 +191,9 @@ public final class RegionLinks implements AutoCloseable {
                                     peersFor(loop),
                                     UUID.randomUUID().toString(),
                                     memoryBytes / 2,
-                                    new Replicator.Timing(JavaProperty.ROUND_MILLIS.number()));
+                                    new Replicator.Timing(
+                                            JavaProperty.ROUND_MILLIS.number(),
+                                            JavaProperty.KEEP_VERSIONS_MILLIS.number()));
                     replicator = made;
                     made.start();
                 });
@@ -184,7 +204,11 @@ public final class RegionLinks implements AutoCloseable {
     }
 
     public List<Condition> conditions() {
-        return Stream.concat(loop.conditions().stream(), report().conditions(links()).stream())
+        return Stream.of(
+                        loop.conditions(),
+                        report().conditions(links()),
+                        duplicates.conditions(System.nanoTime()))
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -197,6 +221,7 @@ public final class RegionLinks implements AutoCloseable {
                                     new ReplicationReport(
                                             region,
                                             loop.isStopped() ? List.of() : running.status(),
+                                            running.ended(),
                                             running.heldBytes()),
                             report);
         }

@@ -4,6 +4,7 @@ import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.global.ReplicationStatus;
 import dev.stator.model.admin.ReplicationCall;
+import dev.stator.model.admin.ReplicationCall.EndedTable;
 import dev.stator.server.metrics.Metric;
 import dev.stator.server.metrics.Scrape;
 import java.util.ArrayList;
@@ -19,9 +20,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The metrics and alarms of the global tables that this process replicates, and of its links. */
-record ReplicationReport(String region, List<ReplicationStatus> tables, long heldBytes) {
+record ReplicationReport(
+        String region, List<ReplicationStatus> tables, List<EndedTable> ended, long heldBytes) {
     static final int TABLES_MAX = 1_000;
-    private static final long BEHIND_MILLIS = 60_000;
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000;
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -51,7 +52,7 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                             link.peer));
         }
         tables.stream()
-                .sorted(Comparator.comparingLong(ReplicationStatus::latencyMillis).reversed())
+                .sorted(Comparator.comparingLong(ReplicationReport::delayMillisOf).reversed())
                 .limit(TABLES_MAX)
                 .forEach(status -> {
                     String[] labels = {status.accountId(), status.tableName(), status.peerRegion()};
@@ -62,7 +63,19 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                     all.add(Metric.REPLICATION_PENDING_RECORDS, status.pendingRecords(), labels);
                     all.add(Metric.REPLICATION_WORKING, status.state().isWorking(), labels);
                     all.add(Metric.REPLICATION_DIFFERENCES, status.findings(), labels);
+                    status.lag()
+                            .stalenessMillis()
+                            .ifPresent(millis ->
+                                    all.add(
+                                            Metric.REPLICATION_STALENESS_SECONDS,
+                                            millis / MILLIS_PER_SECOND,
+                                            labels));
+                    all.add(Metric.REPLICATION_CAUGHT_UP, status.lag().caughtUp(), labels);
                 });
+    }
+
+    private static long delayMillisOf(ReplicationStatus status) {
+        return Math.max(status.latencyMillis(), status.lag().stalenessMillis().orElse(0L));
     }
 
     /**
@@ -90,8 +103,19 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                 all.add(ofTable(AlarmKind.REGIONS_DIFFERED, status, "items differed"));
             }
             if (!paused.contains(status.peerRegion())) {
-                all.addAll(delayOf(status, covers.getOrDefault(status.peerRegion(), List.of())));
+                List<Condition.Key> ofLink = covers.getOrDefault(status.peerRegion(), List.of());
+                all.addAll(delayOf(status, ofLink));
+                if (status.lag().stale()) {
+                    all.add(staleness(status).coveredBy(ofLink));
+                }
             }
+        }
+        for (EndedTable table : ended) {
+            all.add(
+                    new Condition(
+                            AlarmKind.REPLICATION_ENDED,
+                            "table %s/%s".formatted(table.account(), table.table()),
+                            table.describe()));
         }
         return all;
     }
@@ -107,7 +131,7 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                             "the state is " + status.state()));
         }
         if (status.state() != ReplicationCall.State.SEEDING
-                && status.latencyMillis() > BEHIND_MILLIS) {
+                && status.latencyMillis() > ReplicationCall.PeerRegion.BEHIND_MILLIS) {
             long seconds = TimeUnit.MILLISECONDS.toSeconds(status.latencyMillis());
             delays.add(
                     ofTable(
@@ -143,6 +167,19 @@ record ReplicationReport(String region, List<ReplicationStatus> tables, long hel
                                 Math.abs(offsetMillis) / MILLIS_PER_SECOND,
                                 offsetMillis > 0 ? "ahead of" : "behind",
                                 region)));
+    }
+
+    private Condition staleness(ReplicationStatus status) {
+        return new Condition(
+                AlarmKind.REGION_STALE,
+                "table %s/%s from %s"
+                        .formatted(status.accountId(), status.tableName(), status.peerRegion()),
+                "%s may lack the writes of %s of the last %d s"
+                        .formatted(
+                                region,
+                                status.peerRegion(),
+                                TimeUnit.MILLISECONDS.toSeconds(
+                                        status.lag().stalenessMillis().orElse(0L))));
     }
 
     private Condition ofLink(AlarmKind kind, LinkState link, String fact) {

@@ -198,6 +198,14 @@ public enum Metric {
             GAUGE,
             "stator_replication_working{account,table,receiving_region}",
             "1 while the other region takes the table's writes."),
+    REPLICATION_STALENESS_SECONDS(
+            GAUGE,
+            "stator_replication_staleness_seconds{account,table,sending_region}",
+            "The age of the oldest write of another region that this one may lack. A few seconds are normal, also without writes."),
+    REPLICATION_CAUGHT_UP(
+            GAUGE,
+            "stator_replication_caught_up{account,table,sending_region}",
+            "1 while the table has caught up with the other region."),
     REPLICATION_DIFFERENCES(
             COUNTER,
             "stator_replication_differences_total{account,table,receiving_region}",

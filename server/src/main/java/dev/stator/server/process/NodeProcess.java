@@ -44,6 +44,7 @@ import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.link.RegionLinks;
+import dev.stator.server.link.Site;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.metrics.Scrape;
@@ -313,6 +314,7 @@ final class NodeProcess implements RunningServer {
             RegionLinks part =
                     new RegionLinks(
                             config.access().regionName(),
+                            Site.ofNodes(config.nodes()),
                             settings.get(Setting.PEERS),
                             memory,
                             levels::inForce,

@@ -103,7 +103,10 @@ class PeerClientTest {
                                 new BrowserAccess(WebOrigins.ANY, _ -> true),
                                 List.of(
                                         new PeerAccess(
-                                                keysOfDoor, ACCOUNT::equals, () -> gateOfDoor)),
+                                                keysOfDoor,
+                                                ACCOUNT::equals,
+                                                () -> gateOfDoor,
+                                                CompletableFuture::new)),
                                 () -> Sessions.NONE,
                                 AuditLog.OFF),
                         tls,

@@ -8,6 +8,8 @@ import dev.stator.core.alarms.AlarmBook;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.global.ReplicationStatus;
+import dev.stator.model.admin.ReplicationCall.EndedTable;
+import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.server.metrics.Scrape;
 import java.util.List;
@@ -35,8 +37,40 @@ class ReplicationReportTest {
                                 7,
                                 0,
                                 hasDiffered,
-                                isOverdue)),
+                                isOverdue,
+                                Lag.NONE)),
+                List.of(),
                 0);
+    }
+
+    @Test
+    void aStaleRegionAndAnEndedTableHaveAlarms() {
+        var stale =
+                new ReplicationStatus(
+                        "1",
+                        "orders",
+                        "eu-west-1",
+                        State.ACTIVE,
+                        0,
+                        0,
+                        0,
+                        false,
+                        false,
+                        new Lag(Optional.of(70_000L), true, false));
+        var report =
+                new ReplicationReport(
+                        "us-east-1",
+                        List.of(stale),
+                        List.of(new EndedTable("1", "gone", Optional.of("eu-west-1"), false)),
+                        0);
+
+        assertThat(report.conditions(link("up")))
+                .map(Condition::kind)
+                .containsExactly(AlarmKind.REGION_STALE, AlarmKind.REPLICATION_ENDED);
+        assertThat(report.conditions(link("down")))
+                .filteredOn(it -> !it.isCovered())
+                .map(Condition::kind)
+                .containsExactly(AlarmKind.REGION_UNREACHABLE, AlarmKind.REPLICATION_ENDED);
     }
 
     private static List<ReplicationReport.LinkState> link(String link) {
@@ -139,7 +173,7 @@ class ReplicationReportTest {
 
     @Test
     void clocksThatDifferByMoreThanASecondRaiseAnAlarm() {
-        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), 0);
+        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), List.of(), 0);
 
         assertThat(report.conditions(linkWithOffset(1_000))).isEmpty();
         assertThat(report.conditions(linkWithOffset(-1_000))).isEmpty();
@@ -157,7 +191,7 @@ class ReplicationReportTest {
 
     @Test
     void theOffsetOfAClockHasASampleOnlyWhileItIsKnown() {
-        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), 0);
+        ReplicationReport report = new ReplicationReport("us-east-1", List.of(), List.of(), 0);
         Scrape known = new Scrape();
         Scrape unknown = new Scrape();
         report.addTo(known, linkWithOffset(-2_500));

@@ -173,7 +173,11 @@ public final class SimulatedCluster {
 
     /** Returns machines on a network of their own, with copies of the founders' directories. */
     public SimulatedCluster copy() {
-        SimulatedCluster copy = new SimulatedCluster(simulation, setup, observer, nodeIds());
+        return copy(observer);
+    }
+
+    public SimulatedCluster copy(ClusterObserver ofCopy) {
+        SimulatedCluster copy = new SimulatedCluster(simulation, setup, ofCopy, nodeIds());
         listed.forEach(node -> copy.node(node.id()).takeDirectoryOf(node));
         return copy;
     }

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,16 @@ public final class GlobalHistory {
         /** A region is restored from a copy of its disks that is seconds old. */
         RECENT_COPY,
         /** The same with a copy that has items whose tombstones are purged. */
-        OLD_COPY
+        OLD_COPY,
+        /** All clocks of a region are a day ahead for two seconds. */
+        CLOCK_JUMP,
+        /** Each region is asked at once to delete the replica of another. */
+        CROSSED_DELETIONS,
+        LARGE_CALLS_LOST,
+        /** A region is restored after its writes have reached peers that could not call it. */
+        ONE_WAY_COPY,
+        /** A copy of a region runs beside it, with its link. */
+        SECOND_CLUSTER
     }
 
     private final Simulation simulation;
@@ -106,6 +116,7 @@ public final class GlobalHistory {
         this.link = new SimulatedLink(simulation, plan, tap);
         NAMES.subList(0, 2 + (int) ((seed - FIRST_SEED) / incidents % 2)).forEach(this::addRegion);
         this.operator = new Operator(script, tap, regions.getFirst());
+        checker.knowClocks(() -> regions.stream().anyMatch(Region::wasAClockWrong));
     }
 
     public static boolean has(long seed) {
@@ -114,7 +125,15 @@ public final class GlobalHistory {
 
     private void addRegion(String name) {
         List<Fault> kinds = new ArrayList<>(plan.kinds());
-        if (incident == Incident.RECENT_COPY || incident == Incident.OLD_COPY) {
+        if (incident == Incident.CLOCK_JUMP || incident == Incident.ONE_WAY_COPY) {
+            kinds.remove(Fault.JUMP); // Their checks go by the time.
+        }
+        if (Set.of(
+                        Incident.RECENT_COPY,
+                        Incident.OLD_COPY,
+                        Incident.ONE_WAY_COPY,
+                        Incident.SECOND_CLUSTER)
+                .contains(incident)) {
             kinds.remove(Fault.DAMAGE); // A copy does not know which of its disks are damaged.
         }
         long retentionMillis =
@@ -129,7 +148,7 @@ public final class GlobalHistory {
                         checker.replicaIn(name),
                         process ->
                                 new ReplicatorProcess(process, simulation, plan.bug())
-                                        .host(link.endOf(name, process)));
+                                        .host(link.endOf(name, name, process)));
         regions.add(region);
         link.connect(region);
         if (!region.leasesHold()) {
@@ -154,13 +173,15 @@ public final class GlobalHistory {
         regions.forEach(Region::start);
         Clients clients = new Clients(script, createTable().key(), hasVectors);
         clients.start(regions);
+        CaughtUpChecker claims = new CaughtUpChecker(simulation, regions);
+        claims.start();
         script.pass(2 * Script.SECOND);
 
         boolean waitsWithLast = incident == Incident.LATE_REPLICA && regions.size() > 2;
         underFaults(() ->
                 regions.subList(1, regions.size() - (waitsWithLast ? 1 : 0))
                         .forEach(operator::add));
-        underFaults(this::runIncident);
+        underFaults(() -> runIncident(new Failbacks(script, link, tap, clients, regions)));
 
         regions.forEach(region -> region.checkers.progress().calm());
         script.pass(ProgressChecker.RECOVERY_NANOS + SERVING_NANOS);
@@ -176,8 +197,18 @@ public final class GlobalHistory {
         awaitPurges();
         link.repeatHeldWrites();
         script.pass(SERVING_NANOS);
+        for (Region region : regions) {
+            script.until(
+                    region.name + " has caught up",
+                    () -> region.peers().stream().allMatch(peer -> peer.lag().caughtUp()));
+        }
+        if (incident != Incident.SECOND_CLUSTER
+                && link.hasReportedAnyDuplicate()
+                && regions.stream().allMatch(it -> it.leasesHold() && !it.isRestored())) {
+            violations.add("membership", "a second cluster is reported, and there is none");
+        }
+        claims.stop();
         healDifference(clients);
-
         regions.forEach(link::isolate); // No round ends any more, so the logs come to rest.
         regions.forEach(region -> new RegionReading(script, region).check());
         script.pass(0);
@@ -219,7 +250,7 @@ public final class GlobalHistory {
 
     // ---- Incidents
 
-    private void runIncident() {
+    private void runIncident(Failbacks failbacks) {
         Region victim = operator.anyHolder();
         script.pass(random.nextLong(1 + plan.phaseNanos() / 4));
         switch (incident) {
@@ -236,6 +267,7 @@ public final class GlobalHistory {
                 operator.remove(victim);
                 script.pass(random.nextLong(2 * SERVING_NANOS));
                 link.reconnect();
+                operator.reconcile(victim);
                 operator.addAgain(victim);
             }
             case DELETED, DISASSOCIATED -> {
@@ -243,6 +275,11 @@ public final class GlobalHistory {
                 script.pass(random.nextLong(SERVING_NANOS));
                 operator.addAgain(victim);
             }
+            case CLOCK_JUMP -> failbacks.jumpClocks(victim);
+            case CROSSED_DELETIONS -> operator.crossDeletions().forEach(operator::addAgain);
+            case LARGE_CALLS_LOST -> failbacks.loseLargeCalls();
+            case ONE_WAY_COPY -> failbacks.restoreBehindOneWayLink(victim);
+            case SECOND_CLUSTER -> failbacks.startSecondCluster(victim, plan.bug());
             case RECENT_COPY ->
                     restore(victim, () -> script.pass(random.nextLong(2 * SERVING_NANOS)));
             case OLD_COPY ->
@@ -410,7 +447,8 @@ public final class GlobalHistory {
                                 target,
                                 global.round() + 1,
                                 List.of(new VersionedItem(row.key(), row.version(), wrong, 0)),
-                                true)),
+                                true,
+                                Optional.of(0L))),
                 ApiResponse.class);
     }
 

@@ -28,6 +28,8 @@ final class LinkTap implements SimulatedLink.Tap {
     /** By the id of its replica. */
     private final Map<String, Region> regions = new HashMap<>();
 
+    private final Map<String, Integer> admitted = new HashMap<>();
+
     private boolean expectsFindings;
     private Optional<PlacementKey> lost = Optional.empty();
 
@@ -64,7 +66,8 @@ final class LinkTap implements SimulatedLink.Tap {
                         .filter(write -> !isDropped(region, write))
                         .map(this::planted)
                         .toList(),
-                writes.replacesEqual());
+                writes.replacesEqual(),
+                writes.term());
     }
 
     private boolean isDropped(Region region, VersionedItem write) {
@@ -88,14 +91,41 @@ final class LinkTap implements SimulatedLink.Tap {
     }
 
     @Override
-    public void answered(Region region, PeerCall<?> call, PeerAnswer answer) {
-        if (!(answer instanceof PeerAnswer.Replica described)) {
-            return;
+    public PeerAnswer answered(Region region, PeerCall<?> call, PeerAnswer answer) {
+        if (answer instanceof PeerAnswer.Admission admission
+                && call instanceof PeerCall.Introduce introduce) {
+            if (admission.verdict() == PeerAnswer.Verdict.ADMITTED) {
+                admitted.merge(introduce.site() + " in " + region.name, 1, Integer::sum);
+            }
+            return bug == PlantedBug.ADMIT_ANY_TERM
+                    ? new PeerAnswer.Admission(PeerAnswer.Verdict.ADMITTED, 0)
+                    : answer;
         }
+        if (!(answer instanceof PeerAnswer.Replica described)) {
+            return answer;
+        }
+        check(region, call, described);
+        ReplicaProgress progress = described.progress();
+        return bug != PlantedBug.OVERSTATE_ARRIVALS
+                ? answer
+                : new PeerAnswer.Replica(
+                        described.table(),
+                        progress.withPeers(
+                                progress.peers().stream()
+                                        .map(it -> it.withArrivedUpToSaves(progress.saves()))
+                                        .toList()));
+    }
+
+    /** Returns how often a region has admitted the terms of another one. */
+    int admissions(Region from, Region in) {
+        return admitted.getOrDefault(from.name + " in " + in.name, 0);
+    }
+
+    private void check(Region region, PeerCall<?> call, PeerAnswer.Replica described) {
         regions.put(call.target().toReplicaId(), region);
         for (ReplicaProgress.ToPeer progress : described.progress().peers()) {
             Region peer = regions.get(progress.replicaId());
-            if (progress.findings() > 0 && !expectsFindings) {
+            if (progress.findings() > 0 && !expectsFindings && !checker.hasUndercutKeys()) {
                 violations.add(
                         "findings", region.name + " has found a difference, and none was planted");
             }

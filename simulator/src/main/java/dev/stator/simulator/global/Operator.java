@@ -2,6 +2,7 @@ package dev.stator.simulator.global;
 
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
+import dev.stator.core.operations.admin.OperatorResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.TableOptions;
@@ -9,6 +10,9 @@ import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.admin.RegionCall;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -21,6 +25,9 @@ import java.util.function.BooleanSupplier;
 
 /** Adds and removes replicas. Each method repeats its request until all regions show the result. */
 final class Operator {
+    /** No call arrives later than this. */
+    private static final long LATE_CALL_NANOS = 25 * Script.SECOND;
+
     private final Script script;
     private final Simulation simulation;
     private final SplittableRandom random;
@@ -29,7 +36,11 @@ final class Operator {
     /** The regions whose table is a replica, or the one that has it alone. */
     private final List<Region> holders = new ArrayList<>();
 
+    /** The region whose operator has last removed another. */
+    private Region remover;
+
     Operator(Script script, LinkTap tap, Region first) {
+        remover = first;
         this.script = script;
         this.simulation = script.simulation();
         this.random = simulation.split();
@@ -52,7 +63,7 @@ final class Operator {
                 () -> isDone.getAsBoolean() || region.attempt(request).isPresent());
     }
 
-    private static ApiRequest update(ReplicaUpdate.Kind kind, Region region) {
+    static ApiRequest update(ReplicaUpdate.Kind kind, Region region) {
         return Clients.update(
                 ThroughputSettings.NONE,
                 TableOptions.NONE,
@@ -144,6 +155,7 @@ final class Operator {
     void remove(Region lost) {
         release(lost);
         Region asked = anyHolder();
+        remover = asked;
         simulation.note("the operator removes %s in %s".formatted(lost.name, asked.name));
         insist(
                 asked,
@@ -153,6 +165,100 @@ final class Operator {
                 () -> false);
         awaitGone(lost);
         simulation.happened(RareEvent.REGION_REMOVED);
+    }
+
+    /**
+     * Applies what only a removed region has. The others must then have all its rows, or later
+     * ones.
+     */
+    void reconcile(Region removed) {
+        List<ReplicaLog.Row> rows =
+                removed.replica.log().rows.values().stream()
+                        .filter(row -> !removed.replica.log().purged.contains(row.key()))
+                        .toList();
+        Region asked = remover;
+        Optional<String> next = Optional.empty();
+        do {
+            var call =
+                    new RegionCall.ReconcileRegion(
+                            removed.name, ClientCall.ACCOUNT, Region.TABLE, true, next);
+            var page =
+                    (RegionCall.MissingWrites)
+                            asked.ask(
+                                            new OperatorRequest(Operation.RECONCILE_REGION, call),
+                                            OperatorResponse.class)
+                                    .answer();
+            for (RegionCall.MissingWrite write : page.writes()) {
+                if (write.outcome() == RegionCall.Outcome.UNDECIDED) {
+                    script.violations().add("arrivals", "reconciling cannot decide " + write);
+                }
+                simulation.happened(RareEvent.WRITES_RECONCILED);
+            }
+            next = page.next();
+        } while (next.isPresent());
+        // The region goes on writing, and may have replaced a row by one that changes nothing here.
+        List<ReplicaLog.Row> unchanged =
+                rows.stream()
+                        .filter(row -> row.equals(removed.replica.log().rows.get(row.key())))
+                        .toList();
+        if (asked.leasesHold() && removed.leasesHold()) {
+            asked.replica
+                    .firstLacking(unchanged)
+                    .ifPresent(row ->
+                            script.violations()
+                                    .add(
+                                            "arrivals",
+                                            "%s lacks %s after reconciling"
+                                                    .formatted(asked.name, row)));
+        }
+    }
+
+    /**
+     * Each region asks to delete the next one's replica, all at once. Returns those that have gone.
+     */
+    List<Region> crossDeletions() {
+        List<Region> all = holders();
+        simulation.note("each region is asked to delete the replica of the next");
+        for (Region region : all) {
+            region.replica.setMember(false);
+            region.setKeepsTable(false);
+        }
+        List<Region> gone = new ArrayList<>();
+        script.until(
+                "a replica is deleted",
+                () -> {
+                    for (int i = 0; i < all.size(); i++) {
+                        all.get(i)
+                                .send(
+                                        update(
+                                                ReplicaUpdate.Kind.DELETE,
+                                                all.get((i + 1) % all.size())),
+                                        _ -> {},
+                                        error -> {
+                                            if (error instanceof ApiError.ResourceInUse) {
+                                                simulation.happened(RareEvent.DELETIONS_CROSSED);
+                                            }
+                                        });
+                    }
+                    script.pass(LATE_CALL_NANOS);
+                    all.stream().filter(Operator::isDeleted).forEach(gone::add);
+                    return !gone.isEmpty();
+                });
+        if (gone.size() == all.size()) {
+            script.violations()
+                    .add("membership", "no replica is left, and nobody has deleted the table");
+            throw new Script.Stopped();
+        }
+        holders.removeAll(gone);
+        holders.forEach(region -> region.setKeepsTable(true));
+        gone.forEach(this::awaitGone);
+        return gone;
+    }
+
+    private static boolean isDeleted(Region region) {
+        return region.table()
+                .map(table -> table.shownStatus() == TableStatus.DELETING)
+                .orElse(true);
     }
 
     /** Gives a region that has left a new replica, in place of the table that it may have kept. */

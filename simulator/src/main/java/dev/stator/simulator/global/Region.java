@@ -46,6 +46,11 @@ import java.util.function.Consumer;
 final class Region {
     static final String TABLE = ExpiringTable.NAME;
 
+    static final ApiRequest LISTING =
+            new OperatorRequest(
+                    Operation.LIST_REPLICATION,
+                    new ReplicationCall.ListReplication(Optional.empty()));
+
     private static final int NODES = 3;
     private static final int PARTITIONS_MAX = 8;
     private static final int JUMPING_ONE_IN = 5;
@@ -66,6 +71,7 @@ final class Region {
     private SimulatedCluster cluster;
     private boolean hasFaults;
     private boolean isRestored;
+    private boolean isRestoreKnown;
     private boolean keepsTable;
     private long formerAheadMillisMax;
 
@@ -100,7 +106,7 @@ final class Region {
                                 Timing.DEFAULT,
                                 usual,
                                 PlantedBug.NONE),
-                        new Observer());
+                        new Observer(false));
     }
 
     /** Faults are rarer than in one cluster, since a round needs all regions to work. */
@@ -152,6 +158,16 @@ final class Region {
         return setting.retentionMillis() == RegionSetting.ALONE.retentionMillis();
     }
 
+    boolean wasAClockWrong() {
+        return isRestored
+                || cluster.nodes().stream().anyMatch(node -> node.wallClock().hasJumped());
+    }
+
+    void setClockErrors(long millis) {
+        simulation.note("the wall clocks of %s are off by %d ms".formatted(name, millis));
+        cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(millis));
+    }
+
     /** Returns how far any of its wall clocks has ever been ahead. */
     long aheadMillisMax() {
         return cluster.nodes().stream()
@@ -172,6 +188,19 @@ final class Region {
         return new Copy(cluster.copy(), replica.log().copy());
     }
 
+    /** Copies the disks for a second cluster, which no checker watches. */
+    SimulatedCluster copyAside() {
+        return cluster.copy(new Observer(true));
+    }
+
+    /** Starts a second cluster under this region's name. */
+    void startAside(SimulatedCluster copy, TriggerProcess.Wiring ofCopy) {
+        simulation.note("a copy of " + name + " starts beside it");
+        copy.placeIn(setting);
+        copy.addTriggers(ofCopy);
+        copy.nodes().forEach(SimulatedNode::start);
+    }
+
     /** Replaces all machines by those of a copy. */
     void restore(Copy copy) {
         simulation.note(name + " is restored from a copy of its disks");
@@ -183,6 +212,16 @@ final class Region {
         cluster = copy.cluster();
         start();
         setFaults(hasFaults);
+    }
+
+    /** A restore that loses only the last seconds may go unnoticed until a verification. */
+    boolean mayHideItsRestore() {
+        return isRestored && !isRestoreKnown;
+    }
+
+    /** The peers will know of the writes that the next restore loses. */
+    void makeRestoreKnown() {
+        isRestoreKnown = true;
     }
 
     boolean isRestored() {
@@ -260,13 +299,11 @@ final class Region {
 
     /** Returns what the replicator reports to an operator. */
     List<ReplicationCall.PeerRegion> peers() {
-        OperatorResponse<?> response =
-                ask(
-                        new OperatorRequest(
-                                Operation.LIST_REPLICATION,
-                                new ReplicationCall.ListReplication(Optional.empty())),
-                        OperatorResponse.class);
-        return ((ReplicationCall.Replication) response.answer())
+        return peersIn(ask(LISTING, ApiResponse.class));
+    }
+
+    static List<ReplicationCall.PeerRegion> peersIn(ApiResponse listing) {
+        return ((ReplicationCall.Replication) ((OperatorResponse<?>) listing).answer())
                 .tables().stream().flatMap(table -> table.peers().stream()).toList();
     }
 
@@ -275,24 +312,38 @@ final class Region {
      * cannot follow a log that goes back, so they get only failures after a restore.
      */
     private final class Observer implements ClusterObserver {
+        private final boolean isAside;
+
+        Observer(boolean isAside) {
+            this.isAside = isAside;
+        }
+
+        private boolean isFollowed() {
+            return !isRestored && !isAside;
+        }
+
         @Override
         public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-            return isRestored ? List.of() : checkers.watchesOf(node, shard);
+            return isFollowed() ? checkers.watchesOf(node, shard) : List.of();
         }
 
         @Override
         public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
-            checkers.storageEvent(node, replicas);
+            if (!isAside) {
+                checkers.storageEvent(node, replicas);
+            }
         }
 
         @Override
         public void sent(Envelope envelope) {
-            checkers.sent(envelope);
+            if (!isAside) {
+                checkers.sent(envelope);
+            }
         }
 
         @Override
         public void applied(SimulatedNode node, StoreBatch batch) {
-            if (!isRestored) {
+            if (isFollowed()) {
                 batch.writes().stream()
                         .filter(write -> StoreKey.isItem(write.key()))
                         .forEach(write ->
@@ -300,26 +351,30 @@ final class Region {
                                         new TableId(ByteBuffer.wrap(write.key()).getLong())));
                 checkers.applied(node, batch);
             }
-            replica.log().applied(batch, replica);
+            if (!isAside) {
+                replica.log().applied(batch, replica);
+            }
         }
 
         @Override
         public void repaired(SimulatedNode node, StoreBatch batch) {
-            if (!isRestored) {
+            if (isFollowed()) {
                 checkers.repaired(node, batch);
             }
         }
 
         @Override
         public void filled(SimulatedNode node, GroupId group) {
-            if (!isRestored) {
+            if (isFollowed()) {
                 checkers.filled(node, group);
             }
         }
 
         @Override
         public void crashed(SimulatedNode node) {
-            checkers.crashed(node);
+            if (!isAside) {
+                checkers.crashed(node);
+            }
         }
 
         @Override

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Carries the calls between regions, and their answers, through the link's codec. It is cut in one
- * direction or in both, and it delays, loses and repeats. Some writes are repeated only when the
- * history is over, and their tombstones are purged.
+ * direction or in both, and it delays, loses and repeats, or loses only large calls. Some writes
+ * are repeated only when the history is over, and their tombstones are purged.
  */
 final class SimulatedLink {
     private static final long TIMEOUT_NANOS = 5 * Script.SECOND;
@@ -46,9 +46,12 @@ final class SimulatedLink {
     private final SortedMap<String, Region> regions = new TreeMap<>();
     private final List<Way> cuts = new ArrayList<>();
     private final Set<String> isolated = new HashSet<>();
+    private final Set<Way> blocked = new HashSet<>();
+    private final Set<String> duplicates = new HashSet<>();
     private final List<Runnable> held = new ArrayList<>();
 
     private double stormRate;
+    private int callBytesMax = Integer.MAX_VALUE;
     private long strikesLeft;
     private long calls;
 
@@ -62,7 +65,8 @@ final class SimulatedLink {
         /** Returns what the region gets in place of the call. */
         PeerCall<?> arriving(Region region, PeerCall<?> call);
 
-        void answered(Region region, PeerCall<?> call, PeerAnswer answer);
+        /** Returns what the caller gets in place of the answer. */
+        PeerAnswer answered(Region region, PeerCall<?> call, PeerAnswer answer);
     }
 
     SimulatedLink(Simulation simulation, FaultPlan plan, Tap tap) {
@@ -136,9 +140,32 @@ final class SimulatedLink {
         isolated.add(region.name);
     }
 
+    /** Lets no call of one region reach another until {@link #reconnect}. The other way works. */
+    void block(Region from, Region to) {
+        simulation.note(from.name + " cannot call " + to.name);
+        blocked.add(new Way(from.name, to.name));
+    }
+
+    /** Loses the calls above a size until {@link #reconnect}. */
+    void loseCallsAbove(int bytes) {
+        simulation.note("the link loses calls above " + bytes + " bytes");
+        callBytesMax = bytes;
+    }
+
+    /** Returns whether a region has reported that two clusters claim to be the other one. */
+    boolean hasReportedDuplicate(Region by, Region of) {
+        return duplicates.contains(by.name + " of " + of.name);
+    }
+
+    boolean hasReportedAnyDuplicate() {
+        return !duplicates.isEmpty();
+    }
+
     void reconnect() {
         simulation.note("no region is cut off");
         isolated.clear();
+        blocked.clear();
+        callBytesMax = Integer.MAX_VALUE;
     }
 
     void repeatHeldWrites() {
@@ -150,8 +177,18 @@ final class SimulatedLink {
     // ---- Calls
 
     /** Returns the link as one process uses it. */
-    Peers endOf(String own, TriggerProcess process) {
+    Peers endOf(String own, String site, TriggerProcess process) {
         return new Peers() {
+            @Override
+            public String site() {
+                return site;
+            }
+
+            @Override
+            public void noteDuplicate(String region) {
+                duplicates.add(own + " of " + region);
+            }
+
             @Override
             public List<String> regionsOf(String accountId) {
                 return regions.keySet().stream().filter(name -> !name.equals(own)).toList();
@@ -191,6 +228,14 @@ final class SimulatedLink {
     private void send(Way way, PeerCall<?> call, Consumer<byte[]> end, Runnable reset) {
         calls++;
         byte[] bytes = LinkCodec.encode(call);
+        if (blocked.contains(way)) {
+            simulation.after(distance.draw(random), reset);
+            return;
+        }
+        if (bytes.length > callBytesMax) {
+            simulation.happened(RareEvent.LARGE_CALL_LOST);
+            return;
+        }
         Way back = new Way(way.to(), way.from());
         carry(
                 way,
@@ -228,8 +273,12 @@ final class SimulatedLink {
         region.send(
                 new PeerRequest(way.from(), call),
                 response -> {
-                    PeerAnswer given = ((PeerResponse) response).answer();
-                    tap.answered(region, call, given);
+                    PeerAnswer given =
+                            tap.answered(region, call, ((PeerResponse) response).answer());
+                    if (given instanceof PeerAnswer.Admission(PeerAnswer.Verdict verdict, long _)
+                            && verdict == PeerAnswer.Verdict.RESTORED) {
+                        simulation.happened(RareEvent.RESTORE_TOLD);
+                    }
                     answer.accept(LinkCodec.encode(given));
                 },
                 error -> {

@@ -19,17 +19,19 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Holds the logs of all regions against each other, and against what clients have sent.
  *
  * <ul>
- *   <li>A key's version never falls in a region, also across a purge.
+ *   <li>A key's version never falls in a region. After a purge only a new write with a wrong clock
+ *       may lie below.
  *   <li>A version first appears in its own region, for a client's write or as an item's expiry.
  *       Else a region has kept its item, unchanged, against such an expiry.
  *   <li>An acknowledged write has a version above all that its region had when it was sent.
  *   <li>No tombstone is purged while a member has an item that it deletes.
- *   <li>A write has arrived if its region says so.
+ *   <li>A write has arrived if its region says so, or the one that gets it.
  * </ul>
  *
  * The hashed collections are never iterated.
@@ -41,6 +43,13 @@ final class VersionChecker {
     private final Violations violations;
     private final SortedMap<String, Replica> replicas = new TreeMap<>();
     private final Set<Row> known = new HashSet<>();
+
+    /**
+     * The keys that a wrong clock has written below a purged tombstone. Either of the two may win.
+     */
+    private final Set<PlacementKey> undercut = new HashSet<>();
+
+    private BooleanSupplier wasAnyClockWrong = () -> false;
 
     /** The tombstones that the expiry of a known item would leave. */
     private final Set<Row> expiries = new HashSet<>();
@@ -72,6 +81,14 @@ final class VersionChecker {
         return replicas.computeIfAbsent(region, Replica::new);
     }
 
+    void knowClocks(BooleanSupplier wasAnyWrong) {
+        wasAnyClockWrong = wasAnyWrong;
+    }
+
+    boolean hasUndercutKeys() {
+        return !undercut.isEmpty();
+    }
+
     int versions() {
         return known.size();
     }
@@ -93,11 +110,14 @@ final class VersionChecker {
     Optional<String> difference() {
         SortedMap<PlacementKey, Row> highest = new TreeMap<>();
         for (Replica member : members()) {
-            member.log.rows.forEach((key, row) ->
+            member.log.rows.forEach((key, row) -> {
+                if (!(undercut.contains(key) && member.log.purged.contains(key))) {
                     highest.merge(
                             key,
                             row,
-                            (one, other) -> other.version().isAbove(one.version()) ? other : one));
+                            (one, other) -> other.version().isAbove(one.version()) ? other : one);
+                }
+            });
         }
         for (Row row : highest.values()) {
             for (Replica member : members()) {
@@ -131,6 +151,7 @@ final class VersionChecker {
         private final Map<String, Integer> arrived = new HashMap<>();
 
         private ReplicaLog log;
+        private int logs;
         private boolean isMember;
 
         private Replica(String region) {
@@ -154,11 +175,34 @@ final class VersionChecker {
         /** The table has been deleted, or restored from a copy. */
         void replaceLog(ReplicaLog next) {
             log = next;
+            logs++;
             isMember = false;
             acknowledged.clear();
             arrived.clear();
             reached.clear();
             next.rows.forEach((key, row) -> reached.put(key, row.version()));
+        }
+
+        /** Returns a name that changes when the table is replaced. */
+        String logName() {
+            return region + "#" + logs;
+        }
+
+        /**
+         * Returns the first of the rows of which this region has neither the version nor a higher
+         * one.
+         */
+        Optional<Row> firstLacking(List<Row> rows) {
+            return rows.stream()
+                    .filter(row -> {
+                        Version there = reached.get(row.key());
+                        Row present = log.rows.get(row.key());
+                        boolean hasItem = present != null && present.item().isPresent();
+                        return (there == null || row.version().isAbove(there))
+                                && (row.item().isPresent() || hasItem)
+                                && !undercut.contains(row.key());
+                    })
+                    .findFirst();
         }
 
         Sent sending(Write write) {
@@ -184,15 +228,17 @@ final class VersionChecker {
         @Override
         public void written(Row row, boolean isGlobal) {
             Row before = log.rows.get(row.key());
-            if (isGlobal && before != null && before.version().isAbove(row.version())) {
+            boolean falls = isGlobal && before != null && before.version().isAbove(row.version());
+            boolean isPurged = log.purged.contains(row.key());
+            if (falls && isPurged && !known.contains(row) && wasAnyClockWrong.getAsBoolean()) {
+                undercut.add(row.key());
+            }
+            if (falls && !(isPurged && undercut.contains(row.key()))) {
                 violations.add(
                         NAME,
                         "%s replaces %s%s by %s"
                                 .formatted(
-                                        region,
-                                        before,
-                                        log.purged.contains(row.key()) ? ", which is purged," : "",
-                                        row));
+                                        region, before, isPurged ? ", which is purged," : "", row));
             }
             reached.merge(
                     row.key(), row.version(), (one, other) -> other.isAbove(one) ? other : one);
@@ -245,6 +291,7 @@ final class VersionChecker {
             for (Replica member : members()) {
                 Row there = member.log.rows.get(tombstone.key());
                 if (isMember
+                        && !undercut.contains(tombstone.key())
                         && there != null
                         && there.item().isPresent()
                         && tombstone.version().isAbove(there.version())) {
@@ -275,7 +322,8 @@ final class VersionChecker {
             for (int place = sent.madeBefore(); place < made.size(); place++) {
                 Row row = made.get(place);
                 if (sent.write().equals(new Write(row.key(), row.writeId()))
-                        && sent.seen().map(row.version()::isAbove).orElse(true)) {
+                        && (undercut.contains(row.key())
+                                || sent.seen().map(row.version()::isAbove).orElse(true))) {
                     return OptionalInt.of(place);
                 }
             }
@@ -324,7 +372,8 @@ final class VersionChecker {
             Row row = made.get(place.getAsInt());
             Version there = peer.reached.get(row.key());
             return place.getAsInt() < forgotten.getOrDefault(row.key(), 0)
-                    || (there != null && !row.version().isAbove(there));
+                    || (there != null && !row.version().isAbove(there))
+                    || undercut.contains(row.key());
         }
     }
 }

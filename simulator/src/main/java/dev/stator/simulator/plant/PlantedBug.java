@@ -80,6 +80,8 @@ public enum PlantedBug {
     DROP_UNCHANGED_WRITES("writes that change nothing do not reach other regions"),
     HIDE_TRIMMED_RECORDS("a replicator passes over trimmed records, and orders no pass"),
     EXPIRE_WITH_NEW_VERSION("an expiry reaches other regions with a later version than its item's"),
+    ADMIT_ANY_TERM("a region admits each term of a peer, also that of a copy"),
+    OVERSTATE_ARRIVALS("a region says that its writes have arrived while they are lost"),
     SILENCE_AS_REMOVAL("a region that gets no answer takes itself for removed"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");

@@ -158,8 +158,27 @@ public record AdminClient(WaitingClient client) {
 
     /** Returns the global tables of all pages. */
     public List<ReplicatedTable> globalTables() throws IOException, InterruptedException {
-        List<ReplicatedTable> all = new ArrayList<>();
-        list(ListReplication::new, Replication::lastTable, page -> all.addAll(page.tables()));
+        return new ArrayList<>(replication().tables());
+    }
+
+    /** Returns all pages as one. */
+    public Replication replication() throws IOException, InterruptedException {
+        Replication all =
+                new Replication(
+                        new ArrayList<>(),
+                        Optional.empty(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>());
+        list(
+                ListReplication::new,
+                Replication::lastTable,
+                page -> {
+                    all.tables().addAll(page.tables());
+                    all.ended().addAll(page.ended());
+                    all.removed().addAll(page.removed());
+                    all.lost().addAll(page.lost());
+                });
         return all;
     }
 
@@ -208,10 +227,7 @@ public record AdminClient(WaitingClient client) {
 
     private void addReplication(Health health) throws IOException, InterruptedException {
         try {
-            list(
-                    ListReplication::new,
-                    Replication::lastTable,
-                    page -> health.addReplication(page.tables()));
+            list(ListReplication::new, Replication::lastTable, health::addReplication);
         } catch (
                 UnsupportedCallException
                         e) { // A cluster of an earlier version has no global tables.

@@ -85,7 +85,9 @@ final class AdminCommand {
                         new ReplicationQuestion(terminal).commandLine(),
                         new PauseQuestion(terminal, true).commandLine(),
                         new PauseQuestion(terminal, false).commandLine(),
-                        new RemoveRegionQuestion(terminal).commandLine()));
+                        new RemoveRegionQuestion(terminal).commandLine(),
+                        new ReconcileQuestion(terminal).commandLine(),
+                        new AcceptRemovalQuestion(terminal).commandLine()));
         groups.put(
                 "Backups and restores",
                 List.of(

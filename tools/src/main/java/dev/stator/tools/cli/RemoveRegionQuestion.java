@@ -30,7 +30,7 @@ final class RemoveRegionQuestion extends Question {
                 terminal,
                 "remove-region",
                 "Removes a lost region from this region's global tables, for good.",
-                "Without --yes it only lists the tables, and up to when the region's writes have arrived. The other replicas of these tables follow. If the region returns, its tables become regional and keep their items.");
+                "Without --yes it only lists the tables, and up to when the region's writes have arrived. The other replicas of these tables follow. If the region returns, its tables become regional and keep their items, and 'stator admin reconcile' fetches the writes that had not arrived.");
         exitCodes(
                 "No table has a replica in the region any more.",
                 "Replicas remain, the region is unknown, or the command failed.");
@@ -76,6 +76,9 @@ final class RemoveRegionQuestion extends Question {
                 + ": "
                 + replica.arrivedUpTo()
                         .map(time -> "its writes have arrived up to " + time)
-                        .orElse("it is not known that all its items have arrived");
+                        .orElse("it is not known that all its items have arrived")
+                + (replica.incomplete()
+                        ? "; the table is not filled yet, and stays CREATING until 'stator admin accept-removal --incomplete'"
+                        : "");
     }
 }

@@ -44,7 +44,7 @@ final class ReplicationQuestion extends Question {
                 terminal,
                 "replication",
                 "Shows how global tables replicate to other regions, or verifies them.",
-                "The latency is the age of the oldest write that the other region has not acknowledged. 'pending' estimates the number of such writes. The other region has all writes from before 'arrived up to'.",
+                "The latency is the age of the oldest write that the other region has not acknowledged. 'pending' estimates the number of such writes. The other region has all writes from before 'arrived up to'. This region has all of the other's from before 'received up to', which is 'stale' seconds ago.",
                 "Regions are compared daily. A finding is an item or a delete that the other region lacked; it is healed. The last ten are listed. With --verify, the last line begins with 'equal', 'findings' or 'not verified'. A verification continues after the command has given up.");
         exitCodes(
                 "The list was printed. With --verify: all regions are equal.",
@@ -58,13 +58,19 @@ final class ReplicationQuestion extends Question {
             throw new CommandLine.ParameterException(
                     spec().commandLine(), "--timeout must not be negative");
         }
-        List<ReplicatedTable> tables = list(client);
-        if (tables.isEmpty() && (table.getValue() != null || verify.<Boolean>getValue())) {
+        Replication listed = list(client);
+        List<ReplicatedTable> tables = listed.tables();
+        boolean isUnknown =
+                table.getValue() != null
+                        && listed.ended().isEmpty()
+                        && listed.removed().isEmpty()
+                        && listed.lost().isEmpty();
+        if (tables.isEmpty() && (isUnknown || verify.<Boolean>getValue())) {
             String name = table.getValue() == null ? "" : " '" + table.getValue() + "'";
             throw new RefusedCallException("", "there is no global table" + name);
         }
         if (!verify.<Boolean>getValue()) {
-            show(tables, asJson);
+            show(listed, asJson);
             return ToolsCommand.OK;
         }
         List<WantedVerification> wanted = new ArrayList<>();
@@ -76,7 +82,10 @@ final class ReplicationQuestion extends Question {
         List<ReplicatedTable> last = await(client, wanted);
         long findings = wanted.stream().mapToLong(each -> each.findings(last)).sum();
         long open = wanted.stream().filter(each -> !each.isDone(last)).count();
-        show(last, asJson);
+        show(
+                new Replication(
+                        last, Optional.empty(), listed.ended(), listed.removed(), listed.lost()),
+                asJson);
         if (!asJson) {
             out.println(verdict(findings, open));
         }
@@ -102,7 +111,7 @@ final class ReplicationQuestion extends Question {
             long nowNanos = System.nanoTime();
             boolean givesUp = nowNanos - workedNanos >= STALLED_NANOS || nowNanos - endNanos >= 0;
             try {
-                List<ReplicatedTable> tables = list(client);
+                List<ReplicatedTable> tables = list(client).tables();
                 if (givesUp || wanted.stream().allMatch(each -> each.isDone(tables))) {
                     return tables;
                 }
@@ -118,23 +127,23 @@ final class ReplicationQuestion extends Question {
         }
     }
 
-    private void show(List<ReplicatedTable> tables, boolean asJson) {
-        Replication all = new Replication(tables, Optional.empty());
+    private void show(Replication all, boolean asJson) {
         out.println(
                 asJson
                         ? OperatorCallJson.writeAnswer(new ListReplication(Optional.empty()), all)
                                 .written()
-                        : new ReplicationTable(tables).forPeople());
+                        : new ReplicationTable(all).forPeople());
     }
 
-    private List<ReplicatedTable> list(AdminClient client)
-            throws IOException, InterruptedException {
-        List<ReplicatedTable> all = client.globalTables();
+    private Replication list(AdminClient client) throws IOException, InterruptedException {
+        Replication all = client.replication();
         String name = table.getValue();
-        all.removeIf(each ->
-                name != null
-                        && !name.equals(each.table())
-                        && !name.equals(ReplicationTable.nameOf(each)));
+        all.tables()
+                .removeIf(each -> !ReplicationTable.isNamed(name, each.account(), each.table()));
+        all.ended().removeIf(each -> !ReplicationTable.isNamed(name, each.account(), each.table()));
+        all.removed()
+                .removeIf(each -> !ReplicationTable.isNamed(name, each.account(), each.table()));
+        all.lost().removeIf(each -> !ReplicationTable.isNamed(name, each.account(), each.table()));
         return all;
     }
 }

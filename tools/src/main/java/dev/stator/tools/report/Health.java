@@ -9,6 +9,7 @@ import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
+import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ScrubCall.Difference;
 import dev.stator.model.admin.ScrubCall.ScrubStatus;
 import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
@@ -200,10 +201,48 @@ public final class Health {
         told.problems().forEach(each -> problems.put(new Cause(each.kind(), each.node()), each));
     }
 
-    /** Notes, for each other region, the first table whose writes do not reach it. */
-    public void addReplication(List<ReplicatedTable> tables) {
-        for (ReplicatedTable table : tables) {
+    /** Notes the first table of each problem with each other region. */
+    public void addReplication(Replication page) {
+        page.ended()
+                .forEach(table ->
+                        note(
+                                Kind.REPLICATION_ENDED,
+                                "",
+                                "table %s/%s: %s"
+                                        .formatted(
+                                                table.account(), table.table(), table.describe())));
+        page.lost()
+                .forEach(table ->
+                        note(
+                                Kind.REPLICA_LOST,
+                                "",
+                                "table %s/%s: %s"
+                                        .formatted(
+                                                table.account(), table.table(), table.describe())));
+        for (ReplicatedTable table : page.tables()) {
             for (PeerRegion peer : table.peers()) {
+                if (peer.lag().stale()) {
+                    String detail =
+                            "table %s may lack the writes of %s of the last %d s"
+                                    .formatted(
+                                            ReplicationTable.nameOf(table),
+                                            peer.region(),
+                                            peer.lag().stalenessMillis().orElse(0L) / 1_000);
+                    problems.putIfAbsent(
+                            new Cause(Kind.REGION_STALE, peer.region()),
+                            new Problem(Kind.REGION_STALE, "", detail));
+                }
+                if (peer.isBehind()) {
+                    String detail =
+                            "a write to table %s waits for %s since %d s"
+                                    .formatted(
+                                            ReplicationTable.nameOf(table),
+                                            peer.region(),
+                                            peer.latencyMillis() / 1_000);
+                    problems.putIfAbsent(
+                            new Cause(Kind.REPLICATION_BEHIND, peer.region()),
+                            new Problem(Kind.REPLICATION_BEHIND, "", detail));
+                }
                 if (!peer.state().isWorking()) {
                     String detail =
                             "table %s is %s for %s"

@@ -121,6 +121,23 @@ public final class Problem {
                 "The writes of a global table do not reach another region.",
                 new Action(
                         "Run `stator admin replication`, and see [RegionUnreachable](#regionunreachable) and [ReplicationStopped](#replicationstopped).")),
+        REPLICATION_ENDED(
+                "replication has ended",
+                "A global table has become regional without a command in this region.",
+                new SameAs("ReplicationEnded")),
+        REPLICA_LOST(
+                "a replica is missing here",
+                "Another region has a global table whose replica this region has lost, as by a restore.",
+                new Action(
+                        "Delete that replica in the other region, and [add it again](../operate/failover.md#come-back).")),
+        REGION_STALE(
+                "this region is behind another",
+                "The writes of another region have not arrived here for a minute or more.",
+                new SameAs("RegionStale")),
+        REPLICATION_BEHIND(
+                "another region is behind this one",
+                "The writes of a global table take over a minute to reach another region.",
+                new SameAs("ReplicationBehind")),
         SCRUB_OVERDUE(
                 "not verified by the scrub for two periods",
                 "These partitions are overdue.",

@@ -1,36 +1,41 @@
 package dev.stator.tools.report;
 
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
+import dev.stator.model.admin.ReplicationCall.RemovedReplica;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
+import dev.stator.model.admin.ReplicationCall.Replication;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The answers of ListReplication, for people to read: a line for each table and other region. */
-public record ReplicationTable(List<ReplicatedTable> tables) {
-    private static final String ROW = "%-30s %-15s %-12s %10s %8s %-20s %5s %-20s %8s";
+public record ReplicationTable(Replication answer) {
+    private static final String ROW = "%-30s %-15s %-12s %10s %8s %-20s %5s %-20s %8s %-20s %7s";
 
     public String forPeople() {
-        if (tables.isEmpty()) {
-            return "there are no global tables";
-        }
+
         List<String> lines = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         lines.add(
-                ROW.formatted(
-                        "table",
-                        "to region",
-                        "state",
-                        "latency ms",
-                        "pending",
-                        "arrived up to",
-                        "round",
-                        "verified",
-                        "findings"));
-        for (ReplicatedTable table : tables) {
+                answer.tables().isEmpty()
+                        ? "there are no global tables"
+                        : ROW.formatted(
+                                "table",
+                                "to region",
+                                "state",
+                                "latency ms",
+                                "pending",
+                                "arrived up to",
+                                "round",
+                                "verified",
+                                "findings",
+                                "received up to",
+                                "stale s"));
+        for (ReplicatedTable table : answer.tables()) {
             table.peers().forEach(peer -> lines.add(row(table, peer)));
             table.peers().forEach(peer -> addNotes(nameOf(table), peer, notes));
             if (table.roundOverdue()) {
@@ -43,7 +48,36 @@ public record ReplicationTable(List<ReplicatedTable> tables) {
             }
         }
         lines.addAll(notes);
+        answer.ended()
+                .forEach(table ->
+                        lines.add(
+                                "%s/%s: %s"
+                                        .formatted(
+                                                table.account(), table.table(), table.describe())));
+        answer.lost()
+                .forEach(table ->
+                        lines.add(
+                                "%s/%s: %s"
+                                        .formatted(
+                                                table.account(), table.table(), table.describe())));
+        for (RemovedReplica removed : answer.removed()) {
+            lines.add(
+                    "%s/%s: parted from %s at %s; versions are %s"
+                            .formatted(
+                                    removed.account(),
+                                    removed.table(),
+                                    removed.region(),
+                                    time(Optional.of(removed.since())),
+                                    removed.keepsVersions() ? "kept" : "gone"));
+        }
         return String.join(System.lineSeparator(), lines);
+    }
+
+    /**
+     * @param name NAME or ACCOUNT/NAME; null for every table
+     */
+    public static boolean isNamed(@Nullable String name, String account, String table) {
+        return name == null || name.equals(table) || name.equals(account + "/" + table);
     }
 
     public static String nameOf(ReplicatedTable table) {
@@ -60,12 +94,20 @@ public record ReplicationTable(List<ReplicatedTable> tables) {
                 time(peer.arrivedUpTo()),
                 table.round(),
                 time(peer.verified()),
-                peer.findingCount());
+                peer.findingCount(),
+                time(peer.receivedUpTo()),
+                peer.lag()
+                        .stalenessMillis()
+                        .map(millis -> Long.toString(millis / 1_000))
+                        .orElse("-"));
     }
 
     private static void addNotes(String name, PeerRegion peer, List<String> notes) {
         String prefix = name + " to " + peer.region() + ": ";
         peer.cause().ifPresent(cause -> notes.add(prefix + cause.replaceAll("\\p{Cc}", " ")));
+        if (peer.state().isWorking() && !peer.lag().caughtUp()) {
+            notes.add("%s: this region has not caught up with %s".formatted(name, peer.region()));
+        }
         peer.findings()
                 .forEach(found ->
                         notes.add(

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.admin.ReplicationCall.Copy;
 import dev.stator.model.admin.ReplicationCall.Finding;
+import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
+import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ReplicationCall.State;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +58,14 @@ class WantedVerificationTest {
                         .withFindings(
                                 List.of(new Finding(Instant.EPOCH, "k", copy, Optional.empty())));
 
-        assertThat(new ReplicationTable(table(7, peer)).forPeople().lines().skip(2))
+        Replication listed =
+                new Replication(
+                        table(7, peer.withLag(new Lag(Optional.of(1L), false, true))),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        List.of());
+        assertThat(new ReplicationTable(listed).forPeople().lines().skip(2))
                 .containsExactly(
                         "1/orders to west: no way",
                         "1/orders to west: found at 1970-01-01T00:00:00Z: key k: here version 17 in east with checksum ab; there nothing",

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableRecords {
     /** A property by which tables are found without reading the others. */
     public enum Trait {
+        /** It has replicas in other regions, or remembers a removed one. */
         GLOBAL,
         RESTORING,
         DELETING,
@@ -43,7 +44,9 @@ public final class TableRecords {
 
         private boolean isOf(TableRecord record) {
             return switch (this) {
-                case GLOBAL -> record.table().settings().global() != null;
+                case GLOBAL ->
+                        record.table().settings().global() != null
+                                || record.table().settings().former().hasLostRegions();
                 case RESTORING -> record.table().isRestoring();
                 case DELETING -> record.status() == TableStatus.DELETING;
                 case STREAMS -> !record.streams().isEmpty();

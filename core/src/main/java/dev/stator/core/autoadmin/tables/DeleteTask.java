@@ -61,7 +61,9 @@ final class DeleteTask extends TableTask {
         if (record.table().settings().deletionProtection()) {
             return Optional.of(AdminErrors.PROTECTED);
         }
-        if (record.status() == TableStatus.CREATING || record.table().isBeingFilled()) {
+        if (record.status() == TableStatus.CREATING
+                || (record.table().isBeingFilled()
+                        && !record.table().settings().former().isIncomplete())) {
             return Optional.of(AdminErrors.beingCreated(record.table().name()));
         }
         for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {

@@ -7,6 +7,7 @@ import dev.stator.core.operations.tables.ReplicaChanges;
 import dev.stator.core.operations.tables.SharedSettings;
 import dev.stator.core.wire.AdminRequest.ChangeReplicas;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.DerivedLevels;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaChange;
 import dev.stator.model.error.ApiError;
@@ -49,7 +50,8 @@ final class ReplicaTask extends TableTask {
                             before.table(),
                             request.replicaId(),
                             request.change(),
-                            context().wallMillis());
+                            context().wallMillis(),
+                            records().level());
         } catch (ApiException e) {
             fail(e.error());
             return;
@@ -65,10 +67,12 @@ final class ReplicaTask extends TableTask {
     }
 
     private Optional<ApiError> refusal(TableRecord record) {
-        if (records().level() < FeatureLevel.GLOBAL_TABLES) {
-            return Optional.of(FeatureLevel.notYet(FeatureLevel.GLOBAL_TABLES));
+        int needed = DerivedLevels.ofReplicaChange(request.change());
+        if (records().level() < needed) {
+            return Optional.of(FeatureLevel.notYet(needed));
         }
         return request.change() instanceof ReplicaChange.Delete
+                        || request.change() instanceof ReplicaChange.DeleteFor
                 ? DeleteTask.refusal(record)
                 : Optional.empty();
     }

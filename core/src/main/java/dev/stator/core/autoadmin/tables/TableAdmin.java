@@ -162,8 +162,17 @@ public final class TableAdmin {
     }
 
     public void change(AdminRequest.ChangeReplicas request, Consumer<AdminResponse> reply) {
-        if (request.change() instanceof ReplicaChange.Decide decide
-                && decide.decision() instanceof ReplicaChange.Setting(TableChange setting)) {
+        TableChange setting =
+                switch (request.change()) {
+                    case ReplicaChange.Decide(
+                                    var _,
+                                    var _,
+                                    ReplicaChange.Setting(TableChange shared)) ->
+                            shared;
+                    case ReplicaChange.ChangeAlone(TableChange capacity) -> capacity;
+                    default -> null;
+                };
+        if (setting != null) {
             var update =
                     new AdminRequest.UpdateTable(request.accountId(), request.tableName(), setting);
             context.submit(new UpdateTask(context, works, update, request, reply), reply);

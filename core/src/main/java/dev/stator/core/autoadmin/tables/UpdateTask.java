@@ -75,7 +75,12 @@ final class UpdateTask extends TableTask {
         TableDescriptor wanted =
                 decision == null
                         ? TableChanges.apply(table, request.change(), now)
-                        : ReplicaChanges.apply(table, decision.replicaId(), decision.change(), now);
+                        : ReplicaChanges.apply(
+                                table,
+                                decision.replicaId(),
+                                decision.change(),
+                                now,
+                                records().level());
         if (wanted.equals(table)) {
             endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
             return;

@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.global.LinkPauses;
+import dev.stator.core.operations.global.Reconciliation;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.CapacityCall;
 import dev.stator.model.admin.ControlCall;
@@ -42,6 +43,12 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case GroupCall.ListPartitions list -> PartitionListing.list(list, context);
             case GroupCall.DescribeHeat describe -> PartitionListing.heat(describe, context);
             case RegionCall.RemoveRegion remove -> RegionRemoval.start(remove, context);
+            case RegionCall.AcceptRemoval accept -> RegionRemoval.accept(accept, context);
+            case RegionCall.ReconcileRegion reconcile ->
+                    Reconciliation.start(
+                            reconcile,
+                            context,
+                            page -> context.answer(new OperatorResponse<>(reconcile, page)));
             case ScrubCall.ListScrubs list -> ScrubListing.list(list, context);
             case ReplicationCall.ListReplication list -> ReplicationListing.list(list, context);
             case ReplicationCall.VerifyReplication verify ->

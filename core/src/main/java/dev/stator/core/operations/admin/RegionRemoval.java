@@ -7,11 +7,16 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.global.ProgressStore;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
 import dev.stator.core.wire.ReplicaChange;
+import dev.stator.core.wire.ReplicaState;
+import dev.stator.model.admin.RegionCall.AcceptRemoval;
+import dev.stator.model.admin.RegionCall.AcceptedRemoval;
 import dev.stator.model.admin.RegionCall.RegionReplica;
 import dev.stator.model.admin.RegionCall.RegionReplicas;
 import dev.stator.model.admin.RegionCall.RemoveRegion;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
@@ -20,15 +25,42 @@ import java.util.Optional;
 
 /** Removes a lost region. A page has one table at most, so that no error hides a removal. */
 final class RegionRemoval {
-    private static final int REGION_LENGTH_MAX = 255;
+    private static final int NAME_LENGTH_MAX = 255;
 
     private RegionRemoval() {}
 
     static void start(RemoveRegion call, OperationContext context) {
-        CallMembers.bounded("Region", call.region(), REGION_LENGTH_MAX);
+        CallMembers.bounded("Region", call.region(), NAME_LENGTH_MAX);
         long after = CallMembers.after(call.startAfter());
         CallMembers.require(after >= 0, "StartAfter must be the LastTable of an answer");
         find(call, after, context);
+    }
+
+    static void accept(AcceptRemoval call, OperationContext context) {
+        String account = CallMembers.bounded("Account", call.account(), NAME_LENGTH_MAX);
+        String name = CallMembers.bounded("Table", call.table(), NAME_LENGTH_MAX);
+        if (context.featureLevel() < FeatureLevel.FAILBACK) {
+            throw new ApiException(FeatureLevel.notYet(FeatureLevel.FAILBACK));
+        }
+        ControlPlane.call(
+                context,
+                new AdminRequest.DescribeTable(account, name),
+                table -> {
+                    CallMembers.require(
+                            table.settings().global() == null,
+                            "The table " + name + " is a global table");
+                    ControlPlane.call(
+                            context,
+                            new AdminRequest.ChangeReplicas(
+                                    account,
+                                    name,
+                                    "",
+                                    new ReplicaChange.AcceptRemoval(call.incomplete())),
+                            _ ->
+                                    context.answer(
+                                            new OperatorResponse<>(
+                                                    call, new AcceptedRemoval(account, name))));
+                });
     }
 
     private static void find(RemoveRegion call, long after, OperationContext context) {
@@ -39,7 +71,8 @@ final class RegionRemoval {
                 page -> {
                     for (GlobalTableState state : page.tables()) {
                         Optional<GlobalTable.Replica> lost =
-                                globalOf(state.table()).replicaIn(call.region());
+                                Optional.ofNullable(state.table().settings().global())
+                                        .flatMap(global -> global.replicaIn(call.region()));
                         if (lost.isPresent()) {
                             remove(call, state.table(), lost.get().id(), context);
                             return;
@@ -65,30 +98,42 @@ final class RegionRemoval {
                 !ownId.equals(lostId),
                 call.region()
                         + " is this cluster's own region: send the command to a region that remains");
-        ProgressStore.readHeard(
+        ProgressStore.readState(
                 context,
                 ownId,
-                lostId,
-                progress -> {
-                    RegionReplica replica =
-                            new RegionReplica(
-                                    table.accountId(),
-                                    table.name(),
-                                    progress.toPeer(ownId)
-                                            .flatMap(sent ->
-                                                    CallMembers.time(sent.arrivedUpToMillis())));
-                    if (call.confirmed()) {
-                        ControlPlane.call(
-                                context,
-                                new AdminRequest.ChangeReplicas(
-                                        table.accountId(),
-                                        table.name(),
-                                        ownId,
-                                        new ReplicaChange.Remove(lostId)),
-                                _ -> answer(call, List.of(replica), Optional.of(table), context));
-                    } else {
-                        answer(call, List.of(replica), Optional.of(table), context);
+                state -> {
+                    long arrivedMillis =
+                            state.map(it -> it.heard().get(lostId))
+                                    .flatMap(progress -> progress.toPeer(ownId))
+                                    .map(sent -> sent.arrivedUpToMillis())
+                                    .orElse(0L);
+                    List<RegionReplica> replicas =
+                            List.of(
+                                    new RegionReplica(
+                                            table.accountId(),
+                                            table.name(),
+                                            CallMembers.time(arrivedMillis),
+                                            table.isNewReplica()
+                                                    && globalOf(table).peers().size() == 1));
+                    if (!call.confirmed()) {
+                        answer(call, replicas, Optional.of(table), context);
+                        return;
                     }
+                    long roundBeganMillis =
+                            state.map(ReplicaState::status)
+                                    .filter(status -> status.round() == globalOf(table).round())
+                                    .map(status -> status.roundBegan().toEpochMilli())
+                                    .orElse(context.arrivedAtMillis());
+                    ReplicaChange removal =
+                            context.featureLevel() < FeatureLevel.FAILBACK
+                                    ? new ReplicaChange.Remove(lostId)
+                                    : new ReplicaChange.RemoveLost(
+                                            lostId, roundBeganMillis, arrivedMillis);
+                    ControlPlane.call(
+                            context,
+                            new AdminRequest.ChangeReplicas(
+                                    table.accountId(), table.name(), ownId, removal),
+                            _ -> answer(call, replicas, Optional.of(table), context));
                 });
     }
 

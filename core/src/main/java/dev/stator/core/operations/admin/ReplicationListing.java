@@ -5,13 +5,19 @@ import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.global.LinkPauses;
+import dev.stator.core.operations.global.MissingReplicas;
 import dev.stator.core.operations.global.ProgressStore;
+import dev.stator.core.operations.global.Staleness;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
+import dev.stator.core.wire.Receipts;
+import dev.stator.core.wire.ReplicaState;
 import dev.stator.model.admin.ReplicationCall.ListReplication;
+import dev.stator.model.admin.ReplicationCall.LostReplica;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
+import dev.stator.model.admin.ReplicationCall.RemovedReplica;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ReplicationCall.State;
@@ -19,7 +25,9 @@ import dev.stator.model.admin.ReplicationCall.Verification;
 import dev.stator.model.admin.ReplicationCall.VerifyReplication;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The operator's calls about replication. Auto-admin says which global tables there are, and their
@@ -44,20 +53,33 @@ final class ReplicationListing {
         CallMembers.require(after.matches("[0-9]{1,18}"), "StartAfter must be a LastTable");
         if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
             context.answer(
-                    new OperatorResponse<>(call, new Replication(List.of(), Optional.empty())));
+                    new OperatorResponse<>(
+                            call,
+                            new Replication(
+                                    List.of(), Optional.empty(), List.of(), List.of(), List.of())));
             return;
         }
+        if (call.startAfter().isPresent()
+                || context.peers().regionsOf(SystemAccount.ID).isEmpty()) {
+            list(call, Long.parseLong(after), List.of(), context);
+        } else {
+            MissingReplicas.read(context, lost -> list(call, 0, lost, context));
+        }
+    }
+
+    private static void list(
+            ListReplication call, long after, List<LostReplica> lost, OperationContext context) {
         ControlPlane.forward(
                 context,
-                new AdminRequest.ListGlobalTables(Long.parseLong(after)),
+                new AdminRequest.ListGlobalTables(after),
                 AdminResponse.GlobalTables.class,
                 page -> {
                     if (page.tables().isEmpty()) {
-                        describe(call, page, List.of(), context);
+                        describe(call, page, List.of(), lost, context);
                     } else {
                         LinkPauses.of(context)
                                 .read(
-                                        paused -> describe(call, page, paused, context),
+                                        paused -> describe(call, page, paused, lost, context),
                                         context::fail);
                     }
                 });
@@ -67,12 +89,15 @@ final class ReplicationListing {
             ListReplication call,
             AdminResponse.GlobalTables page,
             List<String> paused,
+            List<LostReplica> lost,
             OperationContext context) {
-        List<TableDescriptor> tables =
+        List<TableDescriptor> all =
                 page.tables().stream().limit(TABLES_PER_PAGE).map(GlobalTableState::table).toList();
+        List<TableDescriptor> tables =
+                all.stream().filter(table -> table.settings().global() != null).toList();
         Optional<String> last =
-                page.more() || tables.size() < page.tables().size()
-                        ? Optional.of(Long.toString(tables.getLast().id().value()))
+                page.more() || all.size() < page.tables().size()
+                        ? Optional.of(Long.toString(all.getLast().id().value()))
                         : Optional.empty();
         SortedMap<Integer, ReplicatedTable> found = new TreeMap<>();
         FanOut.run(
@@ -84,21 +109,52 @@ final class ReplicationListing {
                                 (stored, isRunning) -> {
                                     found.put(
                                             index,
-                                            current(tables.get(index), stored, isRunning, paused));
+                                            current(
+                                                    tables.get(index),
+                                                    stored,
+                                                    isRunning,
+                                                    paused,
+                                                    context.arrivedAtMillis()));
                                     done.run();
                                 }),
                 () ->
                         context.answer(
                                 new OperatorResponse<>(
-                                        call, new Replication(List.copyOf(found.values()), last))));
+                                        call,
+                                        new Replication(
+                                                List.copyOf(found.values()),
+                                                last,
+                                                all.stream()
+                                                        .flatMap(table ->
+                                                                Staleness.endOf(table).stream())
+                                                        .toList(),
+                                                all.stream()
+                                                        .flatMap(ReplicationListing::removalsOf)
+                                                        .toList(),
+                                                lost))));
+    }
+
+    private static Stream<RemovedReplica> removalsOf(TableDescriptor table) {
+        return table.settings().former().removals().stream()
+                .filter(_ -> table.status() != TableStatus.DELETING)
+                .map(it ->
+                        new RemovedReplica(
+                                table.accountId(),
+                                table.name(),
+                                it.region(),
+                                Instant.ofEpochMilli(it.sinceMillis()),
+                                it.keepsVersions(),
+                                it.hasEndedHere()));
     }
 
     /** Returns the stored status with the replicas that the table has now. */
     private static ReplicatedTable current(
             TableDescriptor table,
-            Optional<ReplicatedTable> stored,
+            Optional<ReplicaState> state,
             boolean isRunning,
-            List<String> paused) {
+            List<String> paused,
+            long nowMillis) {
+        Optional<ReplicatedTable> stored = state.map(ReplicaState::status);
         GlobalTable global = globalOf(table);
         List<PeerRegion> peers = new ArrayList<>();
         for (GlobalTable.Replica replica : global.peers()) {
@@ -113,11 +169,15 @@ final class ReplicationListing {
                         peer.withState(State.PAUSED)
                                 .withCause(Optional.of("An operator has paused the link"));
             }
+            if (!isRunning) {
+                peer = peer.withState(State.NOT_RUNNING).withCause(Optional.of(NOT_RUNNING));
+            }
             peers.add(
-                    isRunning
-                            ? peer
-                            : peer.withState(State.NOT_RUNNING)
-                                    .withCause(Optional.of(NOT_RUNNING)));
+                    Staleness.judged(
+                            peer,
+                            state.map(ReplicaState::receipts).orElse(Receipts.NONE),
+                            table,
+                            nowMillis));
         }
         return new ReplicatedTable(
                 table.accountId(),

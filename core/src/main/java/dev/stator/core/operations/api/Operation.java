@@ -247,6 +247,8 @@ public enum Operation {
     REMOVE_NODE("RemoveNode", OPERATORS, stator("RemoveNode"), WRITE, NONE),
     REPLACE_NODE("ReplaceNode", OPERATORS, stator("ReplaceNode"), WRITE, NONE),
     REMOVE_REGION("RemoveRegion", OPERATORS, stator("RemoveRegion"), WRITE, NONE),
+    ACCEPT_REMOVAL("AcceptRemoval", OPERATORS, stator("AcceptRemoval"), WRITE, NONE),
+    RECONCILE_REGION("ReconcileRegion", OPERATORS, stator("ReconcileRegion"), WRITE, NONE),
     RESTORE_CLUSTER("RestoreCluster", OPERATORS, stator("RestoreCluster"), WRITE, NONE),
     EXPLAIN_ACCESS("ExplainAccess", OPERATORS, stator("ExplainAccess"), READ, NONE),
     PAUSE_REPLICATION("PauseReplication", OPERATORS, stator("PauseReplication"), WRITE, NONE),

@@ -16,6 +16,16 @@ public interface Peers {
                 }
 
                 @Override
+                public String site() {
+                    return "";
+                }
+
+                @Override
+                public void noteDuplicate(
+                        String region) { // Without peers there is nobody to refuse.
+                }
+
+                @Override
                 public <R extends PeerAnswer> void call(
                         String region,
                         PeerCall<R> call,
@@ -33,6 +43,12 @@ public interface Peers {
      * Returns the other regions in which an account may have replicas; all for the system account.
      */
     List<String> regionsOf(String accountId);
+
+    /** Returns a digest of this cluster's addresses, which a copy elsewhere does not share. */
+    String site();
+
+    /** Reports that two clusters claim to be a region: another one, or this one. */
+    void noteDuplicate(String region);
 
     /**
      * Calls one of the two exactly once, within a bounded time and by the caller's owner thread. A

@@ -4,6 +4,7 @@ import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.tables.SharedTables;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.PeerAnswer;
@@ -26,7 +27,9 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
         return switch (call) {
             case PeerCall.DescribeReplica _, PeerCall.DescribeAccess _ ->
                     Operation.DESCRIBE_REPLICA;
-            case PeerCall.Control _ -> Operation.CONTROL_REPLICA;
+            case PeerCall.Control _, PeerCall.Introduce _, PeerCall.ReportMissing _ ->
+                    Operation.CONTROL_REPLICA;
+            case PeerCall.ReadRemoved _ -> Operation.READ_ITEMS;
             case PeerCall.ApplyWrites _ -> Operation.APPLY_WRITES;
             case PeerCall.ListVersions _ -> Operation.LIST_VERSIONS;
         };
@@ -40,6 +43,14 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
         switch (call) {
             case PeerCall.Control control -> ReplicaCalls.start(context, fromRegion, control);
             case PeerCall.DescribeAccess _ -> describeAccess(context);
+            case PeerCall.Introduce introduce ->
+                    find(
+                            context,
+                            table ->
+                                    new TermAdmission(context, table, fromRegion, introduce)
+                                            .start());
+            case PeerCall.ReportMissing report -> MissingReplicas.note(context, fromRegion, report);
+            case PeerCall.ReadRemoved read -> Reconciliation.serve(context, fromRegion, read);
             case PeerCall.ApplyWrites writes ->
                     find(context, table -> apply(context, table, writes));
             case PeerCall.ListVersions list ->
@@ -96,8 +107,19 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
                 then);
     }
 
-    private static void apply(
+    private void apply(
             OperationContext context, TableDescriptor table, PeerCall.ApplyWrites writes) {
+        if (writes.term().isEmpty()
+                && SharedTables.globalOf(table)
+                                .replicaIn(fromRegion)
+                                .orElseThrow()
+                                .reachedGeneration()
+                        > 0) {
+            throw new ApiException(
+                    new ApiError.ServiceUnavailable(
+                            "The region %s knows %s at a later feature level, so the caller may be a copy of it"
+                                    .formatted(context.region(), fromRegion)));
+        }
         ReplicaData.write(
                 context,
                 table,

@@ -9,7 +9,6 @@ import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.ReplicaState;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
-import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -28,6 +27,7 @@ import java.util.function.LongConsumer;
  * partition key   sort key    holds
  * replicas        ID          state, a ReplicaState
  * links/ID        PEER'S ID   state, a LinkState
+ * links/ID        admitted/PEER'S ID   state, an AdmittedTerms
  * verifications   ID          request, the number of the operator's last one
  * replicators     ...         the leases, each named by an ID
  * </pre>
@@ -56,6 +56,10 @@ public final class ProgressStore {
         return new ItemKey("links/" + replicaId, peerId);
     }
 
+    public static ItemKey admissionKey(String replicaId, String peerId) {
+        return linkKey(replicaId, "admitted/" + peerId);
+    }
+
     public static ItemKey requestKey(String replicaId) {
         return new ItemKey("verifications", replicaId);
     }
@@ -71,26 +75,11 @@ public final class ProgressStore {
                                 state.map(ReplicaState::progress).orElse(ReplicaProgress.NONE)));
     }
 
-    /** Reads the last progress of a peer that was stored here. It goes with the peer's replica. */
-    public static void readHeard(
-            OperationContext context,
-            String replicaId,
-            String peerId,
-            Consumer<ReplicaProgress> then) {
-        readState(
-                context,
-                replicaId,
-                state ->
-                        then.accept(
-                                state.map(it -> it.heard().get(peerId))
-                                        .orElse(ReplicaProgress.NONE)));
-    }
-
-    /** Reads a replica's status, and whether the process that has stored it is still there. */
+    /** Reads a replica's state, and whether the process that has stored it is still there. */
     public static void readStatus(
             OperationContext context,
             String replicaId,
-            BiConsumer<Optional<ReplicatedTable>, Boolean> then) {
+            BiConsumer<Optional<ReplicaState>, Boolean> then) {
         get(
                 context,
                 replicaKey(replicaId),
@@ -104,10 +93,7 @@ public final class ProgressStore {
                             context,
                             Leases.keyOfProcess(
                                     LEASES, holder.substring(0, holder.lastIndexOf('/'))),
-                            process ->
-                                    then.accept(
-                                            stateOf(item).map(ReplicaState::status),
-                                            process.isPresent()));
+                            process -> then.accept(stateOf(item), process.isPresent()));
                 });
     }
 
@@ -140,7 +126,7 @@ public final class ProgressStore {
                 });
     }
 
-    private static void readState(
+    public static void readState(
             OperationContext context, String replicaId, Consumer<Optional<ReplicaState>> then) {
         get(context, replicaKey(replicaId), item -> then.accept(stateOf(item)));
     }
@@ -149,7 +135,7 @@ public final class ProgressStore {
         return item.flatMap(it -> decode(it, DerivedCodec::readReplicaState));
     }
 
-    private static void get(OperationContext context, ItemKey key, Consumer<Optional<Item>> then) {
+    static void get(OperationContext context, ItemKey key, Consumer<Optional<Item>> then) {
         table(context)
                 .get(
                         key,

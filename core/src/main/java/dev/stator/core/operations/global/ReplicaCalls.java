@@ -11,6 +11,7 @@ import dev.stator.core.operations.tables.TableQuota;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.LinkCodec;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.ReplicaChange;
@@ -48,13 +49,15 @@ final class ReplicaCalls {
             case PeerCall.DescribeReplica _ -> calls.find(calls::describe);
             case PeerCall.CheckReplica check ->
                     calls.ifFree(check.source(), _ -> calls.checkQuota());
-            case PeerCall.CreateReplica create -> calls.ifFree(create.source(), calls::create);
-            case PeerCall.ChangeTable change -> calls.find(_ -> calls.decide(change));
-            case PeerCall.DeleteReplica _ ->
-                    calls.find(_ -> calls.change(new ReplicaChange.Delete()));
-            case PeerCall.Leave _ ->
-                    calls.find(_ ->
-                            calls.change(new ReplicaChange.Remove(call.target().fromReplicaId())));
+            case PeerCall.CreateReplica create ->
+                    calls.ifFree(
+                            create.source(), replica -> calls.confirm(_ -> calls.create(replica)));
+            case PeerCall.ChangeTable change ->
+                    calls.find(
+                            table -> calls.confirmIntent(table, change, _ -> calls.decide(change)));
+            case PeerCall.DeleteReplica _, PeerCall.DeleteReplicaOnce _ ->
+                    calls.find(table -> calls.confirmIntent(table, call, calls::delete));
+            case PeerCall.Leave _ -> calls.find(calls::letLeave);
         }
     }
 
@@ -104,11 +107,85 @@ final class ReplicaCalls {
         return global.replicaIn(region).filter(replica -> replica.id().equals(id)).isPresent();
     }
 
+    /**
+     * Goes on with what the caller's region says of itself. A copy of that region gets no further.
+     * Below the feature level of failback, nobody is asked.
+     */
+    private void confirm(Consumer<Optional<GlobalTable>> then) {
+        if (context.featureLevel() < FeatureLevel.FAILBACK) {
+            then.accept(Optional.empty());
+            return;
+        }
+        CallBack.describe(
+                context,
+                fromRegion,
+                target,
+                description -> {
+                    if (description instanceof PeerAnswer.Replica caller) {
+                        then.accept(Optional.of(globalOf(SharedTables.checked(caller.table()))));
+                        return;
+                    }
+                    if (description instanceof PeerAnswer.Missing) {
+                        context.peers().noteDuplicate(fromRegion);
+                    }
+                    context.fail(
+                            new ApiError.Validation(
+                                    "The cluster that %s knows as %s has no such replica"
+                                            .formatted(context.region(), fromRegion)));
+                },
+                context::fail);
+    }
+
+    /** Goes on with the intent, which is missing if one of the regions stores none. */
+    private void confirmIntent(
+            TableDescriptor table,
+            PeerCall.Control call,
+            Consumer<Optional<GlobalTable.Intent>> then) {
+        confirm(caller -> {
+            Optional<GlobalTable.Intent> intent = caller.map(GlobalTable::intent);
+            if (intent.isPresent()
+                    && (caller.orElseThrow().own().status().isLeaving()
+                            || !intent.get().digest().equals(LinkCodec.digestOf(call)))) {
+                context.fail(ReplicaRules.changing(table).error());
+            } else {
+                then.accept(intent);
+            }
+        });
+    }
+
+    private void delete(Optional<GlobalTable.Intent> intent) {
+        change(
+                intent.isEmpty()
+                        ? new ReplicaChange.Delete()
+                        : new ReplicaChange.DeleteFor(fromRegion, intent.get().number()));
+    }
+
+    private void letLeave(TableDescriptor table) {
+        confirm(caller -> {
+            if (caller.map(it -> it.own().status().isLeaving()).orElse(true)) {
+                change(new ReplicaChange.Remove(target.fromReplicaId()));
+            } else {
+                context.fail(ReplicaRules.changing(table).error());
+            }
+        });
+    }
+
     private void describe(TableDescriptor table) {
+        GlobalTable global = globalOf(table);
+        boolean lacksIntent =
+                global.intent() == null && context.featureLevel() >= FeatureLevel.FAILBACK;
+        TableDescriptor shared =
+                SharedTables.of(
+                        lacksIntent
+                                ? table.withSettings(
+                                        table.settings()
+                                                .withGlobal(
+                                                        global.withIntent(GlobalTable.Intent.NONE)))
+                                : table);
         ProgressStore.read(
                 context,
                 target.toReplicaId(),
-                progress -> answer(new PeerAnswer.Replica(SharedTables.of(table), progress)));
+                progress -> answer(new PeerAnswer.Replica(shared, progress)));
     }
 
     /** Goes on with the replica that is to be created, unless it exists or is refused. */
@@ -128,7 +205,9 @@ final class ReplicaCalls {
             throw Refusal.invalid("The source is not the table that the call names");
         }
         TableDescriptor replica =
-                SharedTables.replicaOf(source, context.region(), context.arrivedAtMillis());
+                SharedTables.atLevel(
+                        SharedTables.replicaOf(source, context.region(), context.arrivedAtMillis()),
+                        context.featureLevel());
         if (!replica.isBeingFilled()) {
             throw Refusal.invalid("A new replica must be CREATING");
         }
@@ -180,10 +259,10 @@ final class ReplicaCalls {
                 changed -> {
                     if (change instanceof ReplicaChange.Decide) {
                         find(this::describe);
-                    } else if (change instanceof ReplicaChange.Delete) {
-                        describe(changed);
-                    } else {
+                    } else if (change instanceof ReplicaChange.Remove) {
                         answer(new PeerAnswer.Removed());
+                    } else {
+                        describe(changed);
                     }
                 });
     }

@@ -11,6 +11,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.LinkCodec;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.ReplicaChange;
@@ -26,24 +27,35 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a client's change that concerns other regions. It first asks all replicas, and
- * refuses if one is unreachable. Then it brings the change to the replica that decides on it, and
- * applies the result here, so that the answer shows it.
+ * refuses if one is unreachable, unless it changes the capacity. Then it brings the change to the
+ * replica that decides on it, and applies the result here, so that the answer shows it.
  */
 public final class GlobalChanges {
+    /** A change of capacity waits so long for the other regions. */
+    private static final long ALONE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final OperationContext context;
     private final TableDescriptor table;
     private final BiConsumer<TableDescriptor, TableContents> answer;
 
     /** What the peers have answered, by region. */
     private final Map<String, PeerAnswer.Description> told = new TreeMap<>();
+
+    /** What is made here if another region cannot be reached; null for a change that needs all. */
+    private @Nullable ReplicaChange alone;
+
+    private boolean isAlone;
 
     private GlobalChanges(
             OperationContext context,
@@ -76,7 +88,7 @@ public final class GlobalChanges {
                     }
                     ChangeAdmission.check(
                             global.table.withStatus(global.table.shownStatus()), change);
-                    global.askPeers(() -> global.decide(new ReplicaChange.Setting(change)));
+                    global.changeSetting(change);
                 });
     }
 
@@ -170,6 +182,40 @@ public final class GlobalChanges {
                 table.accountId(), table.name(), ReplicaChanges.idOf(table), peer.id());
     }
 
+    /**
+     * Only peers that were seen at the feature level of failback take a change of capacity later.
+     */
+    private void changeSetting(TableChange change) {
+        if (SharedSettings.isOfCapacity(change)
+                && globalOf(table).peers().stream()
+                        .allMatch(peer -> peer.reachedGeneration() > 0)) {
+            alone = new ReplicaChange.ChangeAlone(change);
+            context.after(
+                    ALONE_AFTER_NANOS,
+                    () -> {
+                        if (told.size() < globalOf(table).peers().size()) {
+                            changeAlone();
+                        }
+                    });
+        }
+        askPeers(() -> decide(new ReplicaChange.Setting(change)));
+    }
+
+    private void changeAlone() {
+        if (!isAlone) {
+            isAlone = true;
+            change(Objects.requireNonNull(alone));
+        }
+    }
+
+    private void failUnlessAlone(ApiError cause, ApiError error) {
+        if (alone != null && cause instanceof ApiError.ServiceUnavailable) {
+            changeAlone();
+        } else if (!isAlone) {
+            context.fail(error);
+        }
+    }
+
     private void askPeers(Runnable then) {
         List<Replica> peers =
                 table.settings().global() == null ? List.of() : globalOf(table).peers();
@@ -183,10 +229,13 @@ public final class GlobalChanges {
                                     new PeerCall.DescribeReplica(target(table, peer)),
                                     description -> {
                                         told.put(peer.region(), description);
-                                        done.run();
+                                        if (!isAlone) {
+                                            done.run();
+                                        }
                                     },
                                     error ->
-                                            context.fail(
+                                            failUnlessAlone(
+                                                    error,
                                                     ReplicaRules.unreachable(peer.region(), error)
                                                             .error()));
                 },
@@ -289,11 +338,14 @@ public final class GlobalChanges {
     private void deleteIn(Replica replica) {
         ReplicaChange removal = new ReplicaChange.Remove(replica.id());
         PeerAnswer.Description description = told.get(replica.region());
-        if (description instanceof PeerAnswer.Replica) {
+        if (description instanceof PeerAnswer.Replica described) {
             ReplicaDecisions.checkQuiet(table);
+            PeerCall.Target target = target(table, replica);
             ask(
                     replica,
-                    new PeerCall.DeleteReplica(target(table, replica)),
+                    globalOf(SharedTables.checked(described.table())).intent() == null
+                            ? new PeerCall.DeleteReplica(target)
+                            : new PeerCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
                     _ -> note(new ReplicaChange.Mark(replica.id(), GlobalTable.Status.DELETING)));
         } else if (!(description instanceof PeerAnswer.Missing)
                 || (table.isBeingFilled()
@@ -312,6 +364,27 @@ public final class GlobalChanges {
 
     /** Asks a peer for a change, and goes on with its table. A failure leaves the outcome open. */
     private void ask(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
+        if (context.featureLevel() < FeatureLevel.FAILBACK) {
+            send(peer, call, then);
+            return;
+        }
+        long highest = 0;
+        for (PeerAnswer.Description description : told.values()) {
+            if (description instanceof PeerAnswer.Replica replica) {
+                highest =
+                        Math.max(
+                                highest,
+                                ReplicaChanges.intentNumberOf(
+                                        globalOf(SharedTables.checked(replica.table()))));
+            }
+        }
+        ControlPlane.call(
+                context,
+                request(new ReplicaChange.Intend(highest + 1, LinkCodec.digestOf(call))),
+                _ -> send(peer, call, then));
+    }
+
+    private void send(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
         context.peers()
                 .call(
                         peer.region(),
@@ -322,7 +395,7 @@ public final class GlobalChanges {
                             }
                             then.accept(replica.table());
                         },
-                        context::fail);
+                        error -> failUnlessAlone(error, error));
     }
 
     private void change(ReplicaChange change) {

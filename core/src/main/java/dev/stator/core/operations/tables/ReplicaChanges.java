@@ -7,6 +7,7 @@ import dev.stator.core.wire.ReplicaChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
+import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.GlobalTable.Replica;
 import dev.stator.model.table.GlobalTable.Status;
@@ -17,6 +18,7 @@ import dev.stator.model.table.TableStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What a {@link ReplicaChange} makes of a table. Three rules keep a region with an old state from
@@ -28,23 +30,33 @@ import java.util.List;
  *   <li>Any replica removes replicas, and a removed id never returns. So removals commute.
  *   <li>A replica's status changes only in its own region. No descriptor makes it delete its table.
  * </ul>
+ *
+ * <p>Capacity is the exception: any replica may change it, and all take the latest change.
  */
 public final class ReplicaChanges {
     private ReplicaChanges() {}
 
     /**
      * @param replicaId that of the table; empty if it is regional
+     * @param level the feature level in force
      * @throws ApiException if the table cannot be changed so
      */
     public static TableDescriptor apply(
-            TableDescriptor table, String replicaId, ReplicaChange change, long nowMillis) {
-        boolean isRegional = table.settings().global() == null;
+            TableDescriptor table,
+            String replicaId,
+            ReplicaChange change,
+            long nowMillis,
+            int level) {
+        boolean mayBeRegional =
+                change instanceof ReplicaChange.Decide
+                        || change instanceof ReplicaChange.Release
+                        || change instanceof ReplicaChange.AcceptRemoval;
         if (change instanceof ReplicaChange.Decide && !idOf(table).equals(replicaId)) {
             throw ReplicaRules.changing(table);
         }
         if (table.isRestoring()
                 || !idOf(table).equals(replicaId)
-                || (isRegional && !(change instanceof ReplicaChange.Decide))) {
+                || (table.settings().global() == null && !mayBeRegional)) {
             throw new ApiException(
                     new ApiError.ResourceNotFound(
                             Messages.RESOURCE_NOT_FOUND
@@ -52,6 +64,11 @@ public final class ReplicaChanges {
                                     + table.name()
                                     + " not found"));
         }
+        return SharedTables.atLevel(changed(table, change, nowMillis, level), level);
+    }
+
+    private static TableDescriptor changed(
+            TableDescriptor table, ReplicaChange change, long nowMillis, int level) {
         return switch (change) {
             case ReplicaChange.Decide decide -> ReplicaDecisions.decided(table, decide, nowMillis);
             case ReplicaChange.Delete _ -> leaving(table, Status.DELETING);
@@ -59,13 +76,39 @@ public final class ReplicaChanges {
             case ReplicaChange.Mark(String id, Status status) ->
                     marked(table, id, status, nowMillis);
             case ReplicaChange.Remove(String id) -> removed(table, id);
-            case ReplicaChange.Learn(var peer) -> learned(table, SharedTables.checked(peer));
+            case ReplicaChange.Learn(var peer) ->
+                    learned(
+                            table,
+                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            nowMillis);
             case ReplicaChange.Follow(var peer) ->
-                    followed(table, SharedTables.checked(peer), nowMillis);
+                    followed(
+                            table,
+                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            nowMillis);
             case ReplicaChange.Round(long round) ->
                     with(
                             table,
                             globalOf(table).withRound(Math.max(round, globalOf(table).round())));
+            case ReplicaChange.Intend intend -> intending(table, intend);
+            case ReplicaChange.DeleteFor delete -> deletedFor(table, delete);
+            case ReplicaChange.Note(String id, long reached, GlobalTable.Fault fault) ->
+                    with(
+                            table,
+                            globalOf(table)
+                                    .withEach(it ->
+                                            it.id().equals(id)
+                                                    ? it.withReachedGeneration(reached)
+                                                            .withFault(fault)
+                                                    : it));
+            case ReplicaChange.ChangeAlone(var capacity) ->
+                    ReplicaDecisions.changedAlone(table, capacity, nowMillis);
+            case ReplicaChange.RemoveLost lost -> Removals.ofLost(table, lost, nowMillis);
+            case ReplicaChange.FollowRemoval removal ->
+                    Removals.followed(table, removal, nowMillis);
+            case ReplicaChange.Release(String id) -> Removals.released(table, id);
+            case ReplicaChange.AcceptRemoval(boolean opens) ->
+                    Removals.accepted(table, opens, nowMillis);
         };
     }
 
@@ -77,6 +120,30 @@ public final class ReplicaChanges {
 
     static TableDescriptor with(TableDescriptor table, GlobalTable global) {
         return table.withSettings(table.settings().withGlobal(global));
+    }
+
+    private static TableDescriptor intending(TableDescriptor table, ReplicaChange.Intend intend) {
+        GlobalTable global = globalOf(table);
+        if (global.own().status().isLeaving()) {
+            throw ReplicaRules.changing(table);
+        }
+        long number = Math.max(intend.number(), intentNumberOf(global) + 1);
+        return with(table, global.withIntent(new GlobalTable.Intent(number, intend.digest())));
+    }
+
+    static long intentNumberOf(GlobalTable global) {
+        return Objects.requireNonNullElse(global.intent(), GlobalTable.Intent.NONE).number();
+    }
+
+    /** Of the replicas that delete each other, the one with the highest intent stays. */
+    private static TableDescriptor deletedFor(
+            TableDescriptor table, ReplicaChange.DeleteFor delete) {
+        GlobalTable global = globalOf(table);
+        int order = Long.compare(delete.intentNumber(), intentNumberOf(global));
+        if (order < 0 || (order == 0 && delete.region().compareTo(global.region()) < 0)) {
+            throw ReplicaRules.changing(table);
+        }
+        return leaving(table, Status.DELETING);
     }
 
     /** The table is UPDATING until all routers know the status. */
@@ -108,11 +175,11 @@ public final class ReplicaChanges {
             return table;
         }
         TableSettings seeded =
-                table.settings().withFormer(table.settings().former().seededAt(nowMillis));
+                table.settings().withFormer(table.settings().former().withSeededMillis(nowMillis));
         return withStatus(table.withSettings(seeded), id, status).withStatus(TableStatus.UPDATING);
     }
 
-    private static TableDescriptor withStatus(TableDescriptor table, String id, Status status) {
+    static TableDescriptor withStatus(TableDescriptor table, String id, Status status) {
         return with(
                 table,
                 globalOf(table)
@@ -120,14 +187,16 @@ public final class ReplicaChanges {
                                 replica.id().equals(id) ? replica.withStatus(status) : replica));
     }
 
-    private static TableDescriptor removed(TableDescriptor table, String id) {
+    static TableDescriptor removed(TableDescriptor table, String id) {
         GlobalTable global = table.settings().global();
         if (global == null || global.replicaWith(id).isEmpty()) {
             return table;
         }
         if (id.equals(idOf(table))) {
             TableSettings regional = remembering(table, id).withGlobal(null);
-            return table.withSettings(regional)
+            return table.withSettings(
+                            regional.withFormer(
+                                    regional.former().withIsIncomplete(table.isNewReplica())))
                     .withStatus(
                             global.own().status() == Status.DELETING
                                     ? TableStatus.DELETING
@@ -156,7 +225,8 @@ public final class ReplicaChanges {
                 && global.replicaWith(idOf(peer)).isPresent();
     }
 
-    private static TableDescriptor learned(TableDescriptor table, TableDescriptor peer) {
+    private static TableDescriptor learned(
+            TableDescriptor table, TableDescriptor peer, long nowMillis) {
         if (!isPeer(table, peer)) {
             return table;
         }
@@ -164,7 +234,7 @@ public final class ReplicaChanges {
         for (Replica known : globalOf(table).peers()) {
             if (!known.id().equals(idOf(peer))
                     && peer.settings().former().ids().contains(known.id())) {
-                learned = without(learned, known.id());
+                learned = without(Removals.learned(learned, known, peer, nowMillis), known.id());
             }
         }
         if (globalOf(peer).generation() >= globalOf(table).generation()) {
@@ -191,28 +261,51 @@ public final class ReplicaChanges {
     /** The table gets the peer's generation with the last step. The round is never copied. */
     private static TableDescriptor followed(
             TableDescriptor before, TableDescriptor peer, long nowMillis) {
-        TableDescriptor table = learned(before, peer);
+        TableDescriptor table = learned(before, peer, nowMillis);
         GlobalTable own = globalOf(table);
         GlobalTable theirs = globalOf(peer);
         boolean isFirst = own.replicas().getFirst().id().equals(idOf(peer));
         boolean leads =
                 theirs.generation() > own.generation()
                         || (theirs.generation() == own.generation() && isFirst);
-        if (!leads
+        if ((!leads && theirs.capacityMillis() <= own.capacityMillis())
                 || !isPeer(table, peer)
                 || own.own().status() == Status.DELETING
                 || table.status() == TableStatus.CREATING) {
             return table;
         }
+        if (!leads
+                && !table.schema().vectorIndexes().isEmpty()
+                && peer.settings().billing().mode() == BillingMode.PROVISIONED) {
+            // A vector index needs on-demand capacity, so that becomes the latest change.
+            return with(table, own.withCapacityMillis(theirs.capacityMillis() + 1));
+        }
+        // A region below the feature level of failback does not date its decisions.
+        boolean isUndated = theirs.intent() == null && theirs.generation() > own.generation();
+        SharedSettings.Source source =
+                new SharedSettings.Source(
+                        leads ? peer : table,
+                        theirs.capacityMillis() >= own.capacityMillis() || isUndated
+                                ? peer
+                                : table);
+        GlobalTable leader = globalOf(source.settings());
+        GlobalTable ofCapacity = globalOf(source.capacity());
         TableDescriptor next =
-                SharedSettings.next(with(table, arrangedAs(own, theirs)), peer, nowMillis);
-        return SharedSettings.isFollowed(next, peer, nowMillis)
-                ? with(next, globalOf(next).withGeneration(theirs.generation()))
+                SharedSettings.next(
+                        with(table, arrangedAs(own, leader, ofCapacity)), source, nowMillis);
+        return SharedSettings.isFollowed(next, source, nowMillis)
+                ? with(
+                        next,
+                        globalOf(next)
+                                .withGeneration(leader.generation())
+                                .withCapacityMillis(
+                                        Math.max(own.capacityMillis(), theirs.capacityMillis())))
                 : next;
     }
 
     /** Returns the replicas with the order and the overrides that a peer knows. */
-    private static GlobalTable arrangedAs(GlobalTable own, GlobalTable theirs) {
+    private static GlobalTable arrangedAs(
+            GlobalTable own, GlobalTable theirs, GlobalTable ofCapacity) {
         List<String> order = theirs.replicas().stream().map(Replica::id).toList();
         List<Replica> replicas = new ArrayList<>(own.replicas());
         replicas.sort(
@@ -221,8 +314,23 @@ public final class ReplicaChanges {
         return own.withReplicas(replicas)
                 .withEach(replica ->
                         replica.withOverrides(
-                                theirs.replicaWith(replica.id())
-                                        .map(Replica::overrides)
-                                        .orElse(ReplicaOverrides.NONE)));
+                                overridesOf(replica, theirs)
+                                        .withReads(
+                                                overridesOf(
+                                                                replica,
+                                                                ofCapacity
+                                                                                .replicaWith(
+                                                                                        replica
+                                                                                                .id())
+                                                                                .isPresent()
+                                                                        ? ofCapacity
+                                                                        : theirs)
+                                                        .reads())));
+    }
+
+    private static ReplicaOverrides overridesOf(Replica replica, GlobalTable known) {
+        return known.replicaWith(replica.id())
+                .map(Replica::overrides)
+                .orElse(ReplicaOverrides.NONE);
     }
 }

@@ -51,8 +51,37 @@ final class ReplicaDecisions {
             return table;
         }
         SharedTables.checked(decided); // The other replicas would not follow otherwise.
-        return ReplicaChanges.with(
-                decided, globalOf(decided).withGeneration(globalOf(decided).generation() + 1));
+        boolean isOfCapacity =
+                switch (decide.decision()) {
+                    case ReplicaChange.Create _ -> false;
+                    case ReplicaChange.Update update ->
+                            update.byRegion().values().stream()
+                                    .anyMatch(it -> !it.reads().isEmpty());
+                    case ReplicaChange.Setting(TableChange change) ->
+                            SharedSettings.isOfCapacity(
+                                    change instanceof TableChange.IndexAndMore both
+                                            ? both.more()
+                                            : change);
+                };
+        GlobalTable next = globalOf(decided).withGeneration(globalOf(decided).generation() + 1);
+        return ReplicaChanges.with(decided, isOfCapacity ? dated(next, nowMillis) : next);
+    }
+
+    /** Changes the capacity in any replica, and leaves the generation as it is. */
+    static TableDescriptor changedAlone(TableDescriptor table, TableChange change, long nowMillis) {
+        if (!SharedSettings.isOfCapacity(change)) {
+            throw Refusal.invalid("One replica alone changes only the capacity");
+        }
+        TableDescriptor changed = changed(table, globalOf(table).region(), change, nowMillis);
+        if (changed.equals(table)) {
+            return table;
+        }
+        SharedTables.checked(changed);
+        return ReplicaChanges.with(changed, dated(globalOf(changed), nowMillis));
+    }
+
+    private static GlobalTable dated(GlobalTable global, long nowMillis) {
+        return global.withCapacityMillis(Math.max(nowMillis, global.capacityMillis() + 1));
     }
 
     /**
@@ -94,7 +123,9 @@ final class ReplicaDecisions {
                                     Optional.of(StreamViewType.NEW_AND_OLD_IMAGES),
                                     nowMillis));
         }
-        return table.withSettings(settings.withGlobal(global.withReplicas(replicas)))
+        return table.withSettings(
+                        settings.withGlobal(global.withReplicas(replicas))
+                                .withFormer(settings.former().withEndedBy("")))
                 .withStatus(TableStatus.UPDATING);
     }
 
@@ -135,7 +166,7 @@ final class ReplicaDecisions {
                                                         byRegion.getOrDefault(
                                                                 replica.region(),
                                                                 ReplicaOverrides.NONE)))));
-        return SharedSettings.next(changed, changed, nowMillis);
+        return SharedSettings.next(changed, new SharedSettings.Source(changed, changed), nowMillis);
     }
 
     private static TableDescriptor changed(

@@ -165,7 +165,7 @@ public final class ReplicaRules {
                         + cause.message());
     }
 
-    static ApiException changing(TableDescriptor table) {
+    public static ApiException changing(TableDescriptor table) {
         return ChangeAdmission.inUse(
                 "The replicas of the global table " + table.name() + " are being updated.");
     }

@@ -33,17 +33,27 @@ public final class SharedSettings {
     private final TableDescriptor table;
     private final TableDescriptor source;
     private final ReplicaOverrides own;
-    private final ReplicaOverrides ofSource;
+    private final TableDescriptor capacity;
     private final BillingMode mode;
     private final long nowMillis;
 
-    private SharedSettings(TableDescriptor table, TableDescriptor source, long nowMillis) {
+    /**
+     * @param capacity the replica with the latest change of billing mode and throughput
+     */
+    record Source(TableDescriptor settings, TableDescriptor capacity) {}
+
+    private SharedSettings(TableDescriptor table, Source from, long nowMillis) {
         this.table = table;
-        this.source = source;
+        this.source = from.settings();
+        this.capacity = from.capacity();
         this.own = globalOf(table).own().overrides();
-        this.ofSource = globalOf(source).own().overrides();
-        this.mode = source.settings().billing().mode();
+        this.mode = capacity.settings().billing().mode();
         this.nowMillis = nowMillis;
+    }
+
+    static boolean isOfCapacity(TableChange change) {
+        return change instanceof TableChange.ThroughputChange
+                || change instanceof TableChange.Warmth;
     }
 
     /** Returns whether a change concerns all replicas. The stream is shared, but never changes. */
@@ -58,7 +68,7 @@ public final class SharedSettings {
 
     /** Returns the table with all the source's settings, but with the indexes that it has. */
     static TableDescriptor copied(TableDescriptor table, TableDescriptor source, long nowMillis) {
-        return new SharedSettings(table, source, nowMillis).copied();
+        return new SharedSettings(table, new Source(source, source), nowMillis).copied();
     }
 
     /** Returns the table as each replica will have it whose overrides a change has set. */
@@ -73,7 +83,7 @@ public final class SharedSettings {
     }
 
     /** Returns whether the table has all settings and indexes of the source. */
-    static boolean isFollowed(TableDescriptor table, TableDescriptor source, long nowMillis) {
+    static boolean isFollowed(TableDescriptor table, Source source, long nowMillis) {
         SharedSettings settings = new SharedSettings(table, source, nowMillis);
         return settings.surplusIndex().isEmpty()
                 && settings.missingIndex().isEmpty()
@@ -81,7 +91,7 @@ public final class SharedSettings {
     }
 
     /** Returns the table after the next step; unchanged if it must wait for an earlier one. */
-    static TableDescriptor next(TableDescriptor table, TableDescriptor source, long nowMillis) {
+    static TableDescriptor next(TableDescriptor table, Source source, long nowMillis) {
         TableSettings.TimeToLive expiry = new SharedSettings(table, source, nowMillis).timeToLive();
         return new SharedSettings(
                         table.withSettings(table.settings().withTimeToLive(expiry)),
@@ -140,7 +150,7 @@ public final class SharedSettings {
         }
         return new TableChange.AddIndex(
                 index.withThroughput(
-                        throughput(index.name(), index.throughput(), index.throughput())),
+                        throughput(index.name(), index.throughput(), sharedOf(index, source))),
                 source.schema().attributeDefinitions());
     }
 
@@ -179,7 +189,7 @@ public final class SharedSettings {
                 throughput(
                         ReplicaOverrides.OF_TABLE,
                         billing.throughput(),
-                        source.settings().billing().throughput());
+                        capacity.settings().billing().throughput());
         return table.withSettings(
                         table.settings()
                                 .withBilling(
@@ -200,16 +210,29 @@ public final class SharedSettings {
     }
 
     private SecondaryIndex.Global copied(SecondaryIndex.Global index) {
-        return sameIn(indexesOf(source), index)
-                .map(same ->
-                        index.withThroughput(
-                                throughput(index.name(), index.throughput(), same.throughput())))
-                .orElse(index);
+        boolean isUnknown =
+                sameIn(indexesOf(capacity), index).isEmpty()
+                        && mode == table.settings().billing().mode();
+        return isUnknown
+                ? index
+                : index.withThroughput(
+                        throughput(index.name(), index.throughput(), sharedOf(index, table)));
+    }
+
+    /** An index that was added beside a switch of the billing mode gets the table's throughput. */
+    private Throughput sharedOf(SecondaryIndex.Global index, TableDescriptor owner) {
+        return sameIn(indexesOf(capacity), index)
+                .map(SecondaryIndex.Global::throughput)
+                .orElse(
+                        mode == owner.settings().billing().mode()
+                                ? index.throughput()
+                                : capacity.settings().billing().throughput());
     }
 
     private Throughput throughput(String name, Throughput present, Throughput shared) {
         boolean keepsReads =
-                ofSource.reads().containsKey(name) && mode == table.settings().billing().mode();
+                globalOf(capacity).own().overrides().reads().containsKey(name)
+                        && mode == table.settings().billing().mode();
         Throughput reads = keepsReads ? present : shared;
         ReplicaOverrides.Reads override = own.readsOf(name);
         ProvisionedThroughput warm =
@@ -235,7 +258,9 @@ public final class SharedSettings {
     private TableSettings.Storage storage() {
         TableSettings.Storage present = table.settings().storage();
         TableSettings.Storage shared =
-                ofSource.tableClass() == null ? source.settings().storage() : present;
+                globalOf(source).own().overrides().tableClass() == null
+                        ? source.settings().storage()
+                        : present;
         TableClass wanted =
                 own.tableClass() != null
                         ? own.tableClass()

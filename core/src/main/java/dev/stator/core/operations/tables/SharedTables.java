@@ -6,9 +6,11 @@ import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.SecondaryIndex;
@@ -40,7 +42,10 @@ public final class SharedTables {
 
     private SharedTables() {}
 
-    /** Returns what other regions may see of a global table, without indexes that are deleted. */
+    /**
+     * Returns what other regions may see of a global table. It lacks the indexes that are deleted,
+     * and is UPDATING while any index changes.
+     */
     public static TableDescriptor of(TableDescriptor table) {
         TableSettings all = table.settings();
         TableSettings.Stream stream = all.stream();
@@ -67,12 +72,20 @@ public final class SharedTables {
                                         ? null
                                         : new TableSettings.TimeToLive(
                                                 true, expiry.attributeName(), 0))
-                        .withGlobal(globalOf(table).withDisassociationProtection(true))
-                        .withFormer(all.former().seededAt(0));
+                        .withGlobal(
+                                globalOf(table)
+                                        .withDisassociationProtection(true)
+                                        .withEach(GlobalTable.Replica::asShared))
+                        .withFormer(all.former().withSeededMillis(0));
+        boolean hasAllIndexes =
+                table.schema().globalIndexes().stream()
+                        .allMatch(index -> index.state().status() == IndexStatus.ACTIVE);
         TableSchema schema = TableChanges.settled(table).schema();
         return new TableDescriptor(
                 new TableIdentity(table.accountId(), table.name(), TableId.NONE, 0),
-                table.status(),
+                table.status() == TableStatus.ACTIVE && !hasAllIndexes
+                        ? TableStatus.UPDATING
+                        : table.status(),
                 schema.withGlobalIndexes(
                         schema.globalIndexes().stream().map(SharedTables::shared).toList()),
                 shared,
@@ -93,6 +106,24 @@ public final class SharedTables {
                 throughput.warm());
     }
 
+    /** Returns the table without what a feature level does not have. */
+    public static TableDescriptor atLevel(TableDescriptor table, int level) {
+        if (level >= FeatureLevel.FAILBACK) {
+            return table;
+        }
+        GlobalTable global = table.settings().global();
+        GlobalTable.Former former = table.settings().former();
+        return table.withSettings(
+                table.settings()
+                        .withGlobal(
+                                global == null
+                                        ? null
+                                        : global.withCapacityMillis(0).withIntent(null))
+                        .withFormer(
+                                new GlobalTable.Former(
+                                        former.ids(), former.round(), former.seededMillis())));
+    }
+
     /** Returns the replicas of a table that is known to be global. */
     public static GlobalTable globalOf(TableDescriptor table) {
         return Objects.requireNonNull(table.settings().global());
@@ -104,7 +135,10 @@ public final class SharedTables {
         TableSettings.Billing billing = settings.billing();
         Long onDemandSince = billing.mode() == BillingMode.PAY_PER_REQUEST ? nowMillis : null;
         TableSettings own =
-                settings.withGlobal(globalOf(source).withRegion(region))
+                settings.withGlobal(globalOf(source).withRegion(region).withIntent(null))
+                        .withFormer(
+                                new GlobalTable.Former(
+                                        settings.former().ids(), settings.former().round(), 0))
                         .withBilling(
                                 new TableSettings.Billing(
                                         billing.mode(), billing.throughput(), onDemandSince))
@@ -219,10 +253,15 @@ public final class SharedTables {
                         && areNames(global.replicas(), GlobalTable.Replica::region)
                         && areNames(global.replicas(), GlobalTable.Replica::id)
                         && former.ids().size() <= GlobalTable.Former.IDS_MAX
+                        && former.removals().size() <= GlobalTable.Former.IDS_MAX
                         && former.ids().stream().allMatch(SharedTables::isName),
                 "its replicas");
         require(
-                isCount(global.generation()) && isCount(global.round()) && isCount(former.round()),
+                isCount(global.generation())
+                        && isCount(global.round())
+                        && isCount(former.round())
+                        && isCount(global.capacityMillis())
+                        && isCount(ReplicaChanges.intentNumberOf(global)),
                 "its generation or round");
         global.replicas()
                 .forEach(replica -> ReplicaRules.checkOverrides(table, replica.overrides()));

@@ -175,7 +175,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
 
     private TableDescription.Builder builder(TableDescriptor table, Contents contents) {
         TableSettings.Billing billing = table.settings().billing();
-        return new TableDescription.Builder(table.name(), table.shownStatus())
+        return new TableDescription.Builder(table.name(), table.describedStatus())
                 .provisionedThroughput(provisioned(billing.throughput()))
                 .itemCount(contents.itemCount())
                 .tableSizeBytes(contents.sizeBytes())

@@ -1,0 +1,176 @@
+package dev.stator.simulator.global;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.ReplicaUpdate;
+import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.model.history.ItemKey;
+import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.WallClock;
+import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.workload.ApiCalls;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** The incidents in which a region looks right and is not: by its clock, its link, or as a copy. */
+record Failbacks(
+        Script script, SimulatedLink link, LinkTap tap, Clients clients, List<Region> regions) {
+    /** More than the clocks of two regions differ while they are right. */
+    private static final long LATER_NANOS = 5 * Script.SECOND;
+
+    /** A poll fits, and no write does. */
+    private static final int SMALL_CALL_BYTES = 90;
+
+    private static final int KEYS = 8;
+
+    private List<Region> others(Region region) {
+        return regions.stream().filter(other -> !other.equals(region)).toList();
+    }
+
+    /** Once the clocks are right again, a later write must beat the region's own. */
+    void jumpClocks(Region victim) {
+        victim.setClockErrors(TimeUnit.DAYS.toMillis(1));
+        script.pass(2 * Script.SECOND);
+        victim.setClockErrors(0);
+        script.pass(LATER_NANOS);
+        link.isolate(victim);
+        write(victim, "jumped");
+        script.pass(LATER_NANOS);
+        Region later = others(victim).getFirst();
+        List<ReplicaLog.Row> rows = write(later, "jumped");
+        link.reconnect();
+        script.untilNone(() ->
+                victim.replica.firstLacking(rows).map(row -> victim.name + " never gets " + row));
+        rows.stream()
+                .filter(row -> !row.equals(victim.replica.log().rows.get(row.key())))
+                .findFirst()
+                .ifPresent(row ->
+                        script.violations()
+                                .add(
+                                        "versions",
+                                        "an older write of %s beats %s"
+                                                .formatted(victim.name, row)));
+    }
+
+    /** Puts items that no other client writes, and returns their rows. */
+    private List<ReplicaLog.Row> write(Region region, String prefix) {
+        return IntStream.range(0, KEYS)
+                .mapToObj(i -> {
+                    ItemKey key = new ItemKey(Region.TABLE, prefix + i, "row");
+                    script.until(
+                            region.name + " takes a write",
+                            () -> {
+                                ApiCalls.Write write = clients.put(key, OptionalLong.empty());
+                                var _ = clients.sending(region, write);
+                                return region.attempt(ApiCalls.write(write, ReturnValue.NONE, 0))
+                                        .isPresent();
+                            });
+                    script.pass(Script.SECOND / 10);
+                    return Objects.requireNonNull(
+                            region.replica.log().rows.get(clients.placementOf(key)));
+                })
+                .toList();
+    }
+
+    /** Polls pass and writes do not, so each region must find itself stale. */
+    void loseLargeCalls() {
+        link.loseCallsAbove(SMALL_CALL_BYTES);
+        regions.forEach(region -> write(region, "lost in " + region.name));
+        for (Region region : regions) {
+            script.until(
+                    region.name + " says that it has not caught up",
+                    () -> region.peers().stream().noneMatch(peer -> peer.lag().caughtUp()));
+        }
+        link.reconnect();
+    }
+
+    /** The region loses writes that it has sent while no peer could call it. */
+    void restoreBehindOneWayLink(Region victim) {
+        others(victim).forEach(other -> link.block(other, victim));
+        script.pass(ProgressChecker.RECOVERY_NANOS);
+        Region.Copy copy = victim.copy();
+        Region peer = others(victim).getFirst();
+        int admissions = tap.admissions(victim, peer);
+        List<ReplicaLog.Row> rows = write(victim, "restored");
+        script.until(
+                peer.name + " has the writes, and knows their term",
+                () ->
+                        peer.replica.firstLacking(rows).isEmpty()
+                                && tap.admissions(victim, peer) > admissions + 3);
+        tap.expectFindings();
+        victim.makeRestoreKnown();
+        victim.restore(copy);
+        Instant restored =
+                Instant.ofEpochMilli(
+                        WallClock.trueMillis(script.simulation()) + victim.aheadMillisMax());
+        script.pass(LATER_NANOS);
+        link.reconnect();
+        script.until(
+                victim.name + " says that it has caught up",
+                () ->
+                        victim.peers().stream()
+                                .allMatch(it ->
+                                        it.lag().caughtUp()
+                                                && it.receivedUpTo()
+                                                        .filter(restored::isBefore)
+                                                        .isPresent()));
+        victim.replica
+                .firstLacking(rows)
+                .ifPresent(row ->
+                        script.violations()
+                                .add(
+                                        "arrivals",
+                                        "%s has caught up without %s".formatted(victim.name, row)));
+        victim.replica.setMember(true);
+    }
+
+    /** No checker knows the copy's writes, so one that arrives is a violation. */
+    void startSecondCluster(Region victim, PlantedBug bug) {
+        SimulatedCluster copy = victim.copyAside();
+        script.pass(LATER_NANOS);
+        victim.startAside(
+                copy,
+                process ->
+                        new ReplicatorProcess(process, script.simulation(), bug)
+                                .host(link.endOf(victim.name, "elsewhere", process)));
+        Region peer = others(victim).getFirst();
+        List<ApiRequest> changes =
+                List.of(
+                        Operator.update(ReplicaUpdate.Kind.DELETE, peer),
+                        new DeleteTableRequest(Region.TABLE));
+        script.until(
+                peer.name + " reports the second cluster",
+                () -> {
+                    send(
+                            copy,
+                            ApiCalls.write(
+                                    clients.put(
+                                            new ItemKey(Region.TABLE, "staging", "row"),
+                                            OptionalLong.empty()),
+                                    ReturnValue.NONE,
+                                    0));
+                    return link.hasReportedDuplicate(peer, victim);
+                });
+        script.simulation().happened(RareEvent.DUPLICATE_REFUSED);
+        for (ApiRequest change : changes) {
+            send(copy, change);
+            script.pass(LATER_NANOS);
+        }
+        copy.nodes().forEach(SimulatedNode::destroy);
+    }
+
+    private static void send(SimulatedCluster cluster, ApiRequest request) {
+        var _ =
+                cluster.nodes()
+                        .getFirst()
+                        .request(ClientCall.of(ClientCall.ACCOUNT, _ -> {}, _ -> {}), request);
+    }
+}
