@@ -23,9 +23,10 @@ test('a replica is added, and its link is paused and resumed', async () => {
   await row('eu-west-1', 'Active').waitFor();
 
   await visit(page, 'global-tables');
+  await page.getByText('Caught up', { exact: true }).waitFor();
   await press(page, 'Pause…');
   await submit('Pause link');
-  await row(TableName, 'eu-west-1', 'Paused').waitFor();
+  await row(TableName, 'eu-west-1', 'Paused', 'Not caught up').waitFor();
   await press(page, 'Verify');
   await see(page, 'has not ended yet');
   await press(page, 'Resume');
@@ -37,12 +38,14 @@ test('findings are shown with their evidence, from every page of the listing', a
   const Local = { Micros: '1798605000000001', Region: 'us-east-1', Deleted: false, Checksum: 'c0ffee' };
   const Findings = [{ Found: '2026-12-30T04:30:00Z', Key: MARKUP, Local }];
   const peer = { ...Tables[0].Peers[0], FindingCount: 1, PeerFindingCount: 2, Findings };
+  const Ended = [{ Account: '1', Table: 'gone', Incomplete: false }];
   await intercept('ListReplication', (route, { StartAfter }) =>
     route.fulfill({
-      json: StartAfter ? { Tables: [{ ...Tables[0], Peers: [peer] }] } : { Tables: [], LastTable: '1' },
+      json: StartAfter ? { Tables: [{ ...Tables[0], Peers: [peer] }] } : { Tables: [], LastTable: '1', Ended },
     }),
   );
   await see(page, 'has ended with 3 findings');
+  await see(page, 'The replication of 1/gone has ended');
   await row(MARKUP, 'Version 1798605000000001', 'Checksum c0ffee', 'Nothing').waitFor();
   assert.equal(await page.locator('main img, main script').count(), 0);
 });

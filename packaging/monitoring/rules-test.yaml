@@ -57,6 +57,10 @@ tests:
       - {series: 'stator_rpc_connections{job="stator", instance="bad", tls="false"}', values: 1x90}
       - {series: 'stator_rpc_connections{job="stator", instance="good", tls="false"}', values: 1x90}
       - {series: 'stator_rpc_certificate_days_left{job="stator", instance="bad"}', values: 90x90}
+      - {series: 'stator_replication_staleness_seconds{job="stator", instance="bad", table="bad"}', values: 301x90}
+      - {series: 'stator_replication_staleness_seconds{job="stator", instance="good", table="good"}', values: 299x90}
+      - {series: 'stator_replication_latency_seconds{job="stator", instance="bad", table="bad"}', values: 301x90}
+      - {series: 'stator_replication_latency_seconds{job="stator", instance="good", table="good"}', values: 299x90}
       - {series: 'stator_rpc_refused_total{job="stator", instance="bad"}', values: 0+1x90}
       - {series: 'stator_rpc_refused_total{job="stator", instance="good"}', values: 4x90}
     alert_rule_test:
@@ -93,6 +97,8 @@ tests:
           - {labels: '{alertname="StatorClockOff", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPlainConnections", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorPeersRefused", instance="bad"}', value: 1}
+          - {labels: '{alertname="StatorRegionStale"}', value: 1}
+          - {labels: '{alertname="StatorReplicationLate"}', value: 1}
           - {labels: '{alertname="StatorTriggerFails"}', value: 1}
           - {labels: '{alertname="StatorTriggerGivesUp"}', value: 1}
   # Node c is dead for 10 minutes, and then runs but is cut off. Each is one warning.

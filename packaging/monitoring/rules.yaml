@@ -201,6 +201,20 @@ groups:
           summary: The node rejects connections from peers that do not prove their name.
           action: The node's log names the peers. Check the certificates of both ends.
           page: docs/reference/alarms.md#statorpeersrefused
+      - alert: StatorRegionStale
+        expr: max by (job, account, table, sending_region) (stator_replication_staleness_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: A global table may lack the writes that another region has taken in the last 5 minutes.
+          action: Run stator admin replication in both regions, and repair the link or the other region.
+          page: docs/reference/alarms.md#statorregionstale
+      - alert: StatorReplicationLate
+        expr: max by (job, account, table, receiving_region) (stator_replication_latency_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: A write to a global table has waited 5 minutes for another region.
+          action: Run stator admin replication, and repair the link or the other region.
+          page: docs/reference/alarms.md#statorreplicationlate
       - alert: StatorTriggerFails
         # A mapping takes its counts along to another node, so the maximum is its total.
         expr: delta(max by (job, account, table, function, mapping) (stator_trigger_errors_total)[5m:1m]) > 0.5 * delta(max by (job, account, table, function, mapping) (stator_trigger_invocations_total)[5m:1m])

@@ -1,4 +1,4 @@
-// How this region's global tables replicate to the other regions.
+// How this region's global tables replicate to and from the other regions.
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { callAsOperator, region } from '../api/client.js';
@@ -24,7 +24,11 @@ async function listTables(signal) {
   do {
     pages.push(await callAsOperator('ListReplication', { StartAfter: pages.at(-1)?.LastTable }, signal));
   } while (pages.at(-1)?.LastTable && !signal.aborted);
-  return pages.flatMap((page) => page.Tables);
+  return {
+    tables: pages.flatMap((page) => page.Tables),
+    ended: pages.flatMap((page) => page.Ended ?? []),
+    lost: pages.flatMap((page) => page.Lost ?? []),
+  };
 }
 
 /** @param {ReplicatedTable} table */
@@ -63,6 +67,17 @@ const COLUMNS = [
     rank: ({ peer }) => peer.LatencyMillis,
   },
   { title: 'Arrived up to', cell: ({ peer }) => time(peer.ArrivedUpTo) },
+  {
+    title: 'Received up to',
+    cell: ({ peer: { ReceivedUpTo, StalenessMillis, Stale, CaughtUp } }) => [
+      time(ReceivedUpTo),
+      detail([
+        CaughtUp ? badge('Caught up', 'good') : badge('Not caught up', Stale ? 'bad' : 'warn'),
+        StalenessMillis !== undefined && ` ${duration(StalenessMillis / 1000)} ago`,
+      ]),
+    ],
+    rank: ({ peer }) => peer.StalenessMillis ?? 0,
+  },
   {
     title: 'Last verified',
     cell: ({ peer }) => [
@@ -181,15 +196,27 @@ function Links({ rows, onChange }) {
   return [card('Links', [failure(action.error), grid(columns, names, 'None.', { isStacked: true })]), asked];
 }
 
+/** @param {EndedTable} table */
+const endOf = ({ Account, Table, Incomplete }) =>
+  notice(
+    `The replication of ${Account}/${Table} has ended. ` +
+      (Incomplete ? 'It may lack items, and stays closed.' : 'Its writes reach no other region.'),
+    'bad',
+  );
+
 export default function GlobalTables() {
   const loaded = useLoad(listTables, [], REFRESH_MILLIS);
-  return html`${heading('Global tables', `How the writes made in ${region()} reach the other regions.`)}
-  ${shown(loaded, (tables) => {
+  return html`${heading('Global tables', `How writes travel between ${region()} and the other regions.`)}
+  ${shown(loaded, ({ tables, ended, lost }) => {
     const rows = tables.flatMap((table) => table.Peers.map((peer) => ({ table, peer })));
     const findings = rows
       .flatMap((row) => row.peer.Findings.map((finding) => ({ ...row, finding })))
       .sort((a, b) => Date.parse(b.finding.Found) - Date.parse(a.finding.Found));
     return [
+      ended.map(endOf),
+      lost.map(({ Account, Table, Region }) =>
+        notice(`${Region} lists a replica of ${Account}/${Table} here, which this region has lost.`, 'bad'),
+      ),
       h(Tables, { tables, rows }),
       rows.length > 0 && [
         h(Links, { rows, onChange: loaded.reload }),
