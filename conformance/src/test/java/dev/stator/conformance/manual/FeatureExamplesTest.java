@@ -24,8 +24,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +106,29 @@ class FeatureExamplesTest {
     }
 
     @Test
+    @Tag("soak")
+    void aRegionFailsOverAndComesBack(@TempDir Path directory) throws Exception {
+        Installed.require(
+                Installed.works(directory, "sh", "-c", "openssl version && curl --version"),
+                "OpenSSL and curl are not both installed");
+        try (Shell shell = openShell(directory, 8001, 3002)) {
+            Path function = directory.resolve(FUNCTION);
+            Files.createDirectories(function.getParent());
+            Files.writeString(function, shell.adapted(Files.readString(ROOT.resolve(FUNCTION))));
+            PageReader page = openPage("operate/failover.md", directory, shell);
+
+            page.runUpTo("west stator admin replication");
+            page.awaitNext();
+            page.runUpTo("cat function.log");
+            page.awaitNext();
+            page.runUpTo("east stator admin alarms");
+            page.awaitNext(1);
+            page.runNext(1);
+            page.runRest();
+        }
+    }
+
+    @Test
     void aKeyAndAPodAreConfinedToATenantAndAudited(@TempDir Path directory) throws Exception {
         Installed.require(
                 Installed.works(directory, "openssl", "version"), "OpenSSL is not installed");
@@ -152,16 +179,25 @@ class FeatureExamplesTest {
         return new PageReader(ROOT.resolve("docs").resolve(name), shell);
     }
 
-    /** Replaces the server's port and the page's other port by free ones. */
-    private static Shell openShell(Path directory, int otherPort) throws Exception {
+    /** Replaces the server's port and the page's other ports by free ones. */
+    private static Shell openShell(Path directory, int... otherPorts) throws Exception {
         Installed.require(
                 Files.exists(ROOT.resolve("tools/target/stator-tools.jar")),
                 "the programs are not built: ./build does it");
         Installed.require(
                 Installed.works(directory, "sh", "-c", "aws --version && python3 --version"),
                 "the AWS CLI and Python are not both installed");
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        Map<String, String> replacements =
+                new HashMap<>(Map.of("~/", Matcher.quoteReplacement(directory + "/")));
+        List<ServerSocket> held = new ArrayList<>();
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            replacements.put("(?<=:|port )8000\\b", Integer.toString(server.getLocalPort()));
+            for (int port : otherPorts) {
+                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+                replacements.put(
+                        "(?<=:|, |port )" + port + "\\b",
+                        Integer.toString(held.getLast().getLocalPort()));
+            }
             return new Shell(
                     directory.resolve("scripts"),
                     Map.of(
@@ -179,13 +215,11 @@ class FeatureExamplesTest {
                             directory.resolve("credentials").toString(),
                             "AWS_CONFIG_FILE",
                             directory.resolve("config").toString()),
-                    Map.of(
-                            "~/",
-                            Matcher.quoteReplacement(directory + "/"),
-                            "(?<=:|port )8000\\b",
-                            Integer.toString(server.getLocalPort()),
-                            "(?<=:|, )" + otherPort + "\\b",
-                            Integer.toString(other.getLocalPort())));
+                    replacements);
+        } finally {
+            for (ServerSocket socket : held) {
+                socket.close();
+            }
         }
     }
 }
