@@ -51,7 +51,7 @@ class MonitoringFilesTest {
     /** A sound embedded cluster has no series of these, so their declarations stand for them. */
     private static final Pattern UNSEEN =
             Pattern.compile(
-                    "stator_(alarm|rpc_.*|wall_clock_.*|partition_timestamps_.*|index_.*|expired_.*|table_throttle.*|trigger_.*)");
+                    "stator_(alarm|rpc_.*|wall_clock_.*|partition_timestamps_.*|index_.*|expired_.*|table_throttle.*|trigger_.*|replication_.*)");
 
     private static List<String> found(String pattern, String text) {
         return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).toList();

@@ -40,6 +40,42 @@ class RemovedRegionTest {
     }
 
     @Test
+    void itLearnsOfItsRemovalAlsoIfTheSurvivorHasDeletedTheTable(@TempDir Path directory)
+            throws Exception {
+        try (Regions regions = new Regions(directory, Settings.NONE, EAST, WEST)) {
+            TABLE.create(regions.in(EAST));
+            regions.addReplica(TABLE.name(), EAST, WEST);
+            regions.admin(EAST, "pause-replication");
+            regions.admin(EAST, "remove-region", WEST, "--yes");
+            regions.in(EAST).deleteTable(it -> it.tableName(TABLE.name()));
+            eventually().until(() -> regions.in(EAST).listTables().tableNames().isEmpty());
+            regions.admin(EAST, "resume-replication");
+
+            eventually()
+                    .until(() -> regions.admin(WEST, "health").contains("replication has ended"));
+            assertThat(regions.admin(EAST, "health")).doesNotContain("replica is missing");
+        }
+    }
+
+    @Test
+    void regionsThatHaveRemovedEachOtherBothSaySo(@TempDir Path directory) throws Exception {
+        try (Regions regions = new Regions(directory, Settings.NONE, EAST, WEST)) {
+            TABLE.create(regions.in(EAST));
+            regions.addReplica(TABLE.name(), EAST, WEST);
+            regions.admin(EAST, "pause-replication");
+            regions.admin(EAST, "remove-region", WEST, "--yes");
+            regions.admin(WEST, "remove-region", EAST, "--yes");
+            regions.admin(EAST, "resume-replication");
+
+            for (String region : List.of(EAST, WEST)) {
+                eventually()
+                        .until(() ->
+                                regions.admin(region, "health").contains("replication has ended"));
+            }
+        }
+    }
+
+    @Test
     void itsLaterWritesAreAppliedAndNoDeletedItemReturns(@TempDir Path directory) throws Exception {
         try (Regions regions = new Regions(directory, Settings.NONE, EAST, WEST)) {
             TABLE.create(regions.in(EAST));

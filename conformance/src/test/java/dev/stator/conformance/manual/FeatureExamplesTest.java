@@ -121,8 +121,7 @@ class FeatureExamplesTest {
             page.awaitNext();
             page.runUpTo("cat function.log");
             page.awaitNext();
-            page.runUpTo("east stator admin alarms");
-            page.awaitNext(1);
+            page.runUpTo("west stator admin reconcile");
             page.runNext(1);
             page.runRest();
         }

@@ -54,8 +54,8 @@ final class PageReader {
     }
 
     /** Repeats the next example until it shows its output, where the page says to wait. */
-    void awaitNext(Integer... failures) {
-        await().atMost(WAIT_MAX).pollInSameThread().untilAsserted(() -> runNext(failures));
+    void awaitNext() {
+        await().atMost(WAIT_MAX).pollInSameThread().untilAsserted(this::runNext);
     }
 
     /** Runs the page's first example that has this text, out of turn. */

@@ -15,10 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Introduction {
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long DUPLICATE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** A report of a missing replica counts for so long, beside three polls. */
-    private static final long REPORT_MILLIS = 7_000;
+    private static final long RETELL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LocalReplica replica;
     private final PeerWatch peer;
@@ -87,11 +84,10 @@ final class Introduction {
         if (isLost && !isCalling && context.port.nowNanos() - nextNanos >= 0) {
             isCalling = true;
             peer.call(
-                    new PeerCall.ReportMissing(
-                            peer.target, REPORT_MILLIS + 3 * context.idlePollMillis),
+                    new PeerCall.ReportMissing(peer.target),
                     _ -> {
                         isCalling = false;
-                        pause(REPEAT_NANOS);
+                        pause(RETELL_NANOS);
                     },
                     this::failed);
         }
@@ -122,7 +118,7 @@ final class Introduction {
             }
             case DUPLICATE -> {
                 replica.context.peers.noteDuplicate(replica.global().region());
-                pause(DUPLICATE_NANOS);
+                pause(RETELL_NANOS);
             }
         }
     }

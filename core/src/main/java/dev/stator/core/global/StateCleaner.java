@@ -4,6 +4,7 @@ import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.ConsumerTable.ItemKey;
 import dev.stator.core.consumer.ConsumerTable.Write;
 import dev.stator.core.operations.global.ProgressStore;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.util.ArrayList;
@@ -78,8 +79,26 @@ final class StateCleaner {
                     }
                     keys.add(ProgressStore.requestKey(id));
                     keys.add(ProgressStore.replicaKey(id));
-                    delete(keys, () -> remove(goneIds.subList(1, goneIds.size())));
+                    noteEnd(
+                            id,
+                            () -> delete(keys, () -> remove(goneIds.subList(1, goneIds.size()))));
                 });
+    }
+
+    /** A peer that still lists the replica must learn that it has ended, and was not lost. */
+    private void noteEnd(String id, Runnable then) {
+        if (context.port.featureLevel() < FeatureLevel.FAILBACK) {
+            then.run();
+            return;
+        }
+        context.table.write(
+                new Write(
+                        ProgressStore.endKey(id),
+                        "SET #at = :at",
+                        "",
+                        Map.of(":at", ConsumerTable.value(context.port.wallMillis()))),
+                then,
+                _ -> isBusy = false);
     }
 
     private void delete(List<ItemKey> keys, Runnable then) {

@@ -90,13 +90,9 @@ public sealed interface PeerCall<R extends PeerAnswer> {
         }
     }
 
-    /**
-     * Tells a region that it lacks a replica which is ACTIVE for the caller, and for how long that
-     * counts.
-     */
+    /** Tells a region that it lacks a replica which is ACTIVE for the caller. */
     @Tag(14)
-    record ReportMissing(Target target, long validMillis)
-            implements PeerCall<PeerAnswer.Description> {
+    record ReportMissing(Target target) implements PeerCall<PeerAnswer.Description> {
         @Override
         public Class<PeerAnswer.Description> answerType() {
             return PeerAnswer.Description.class;

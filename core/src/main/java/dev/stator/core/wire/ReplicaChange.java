@@ -74,7 +74,7 @@ public sealed interface ReplicaChange {
 
     /** Changes the capacity without the other replicas. */
     @Tag(value = 12, since = FeatureLevel.FAILBACK)
-    record ChangeAlone(TableChange capacity) implements ReplicaChange {}
+    record ChangeAlone(Decision capacity) implements ReplicaChange {}
 
     /** Removes a peer for this region's operator; see {@link GlobalTable.Removal}. */
     @Tag(value = 13, since = FeatureLevel.FAILBACK)

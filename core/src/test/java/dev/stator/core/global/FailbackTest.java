@@ -20,6 +20,7 @@ import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.global.ChangeReplicasRequest;
 import dev.stator.core.operations.global.Staleness;
 import dev.stator.core.operations.tables.SharedTables;
@@ -32,12 +33,15 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.GlobalTable.Fault;
+import dev.stator.model.table.ReplicaOverrides;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +206,36 @@ class FailbackTest {
 
         assertThat(b.table().settings().billing().mode()).isEqualTo(BillingMode.PAY_PER_REQUEST);
         assertThat(b.table().schema().vectorIndexes()).hasSize(1);
+    }
+
+    @Test
+    void capacityAndReadOverridesChangeWhileANewReplicaIsAway() {
+        createIn(regions, "a");
+        a.isStalled = true;
+        a.run(replica(CREATE, "b"));
+        regions.settle();
+        assertThat(a.refuse(provision(9, 9))).isInstanceOf(ApiError.ResourceInUse.class);
+        regions.cut("ab");
+        a.run(provision(9, 9));
+        regions.settle();
+        a.run(
+                replica(
+                        ReplicaUpdate.Kind.UPDATE,
+                        "a",
+                        ReplicaOverrides.NONE.withReads(
+                                new TreeMap<>(
+                                        Map.of(
+                                                ReplicaOverrides.OF_TABLE,
+                                                new ReplicaOverrides.Reads(30L, null))))));
+        assertThat(a.global().replicaIn("b").orElseThrow().status())
+                .isEqualTo(GlobalTable.Status.CREATING);
+
+        a.isStalled = false;
+        regions.heal();
+        regions.settle();
+        assertThat(List.of(writeUnits(a), writeUnits(b))).containsOnly(9L);
+        assertThat(a.table().settings().billing().throughput().provisioned().readUnits())
+                .isEqualTo(30);
     }
 
     @Test

@@ -23,8 +23,8 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
             @Default("[]") List<LostReplica> lost) {}
 
     /**
-     * A table that another region lists with a replica here, which this one lacks. There is one for
-     * each such region.
+     * A table that another region lists with a replica here, which this one lacks. The first page
+     * has the first few.
      */
     record LostReplica(String account, String table, String region) {
         public String describe() {
@@ -41,7 +41,7 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     record EndedTable(String account, String table, Optional<String> endedBy, boolean incomplete) {
         public String describe() {
             return endedBy.map(region ->
-                            "its replication has ended after a remove-region elsewhere, as "
+                            "its replication has ended without a command in this region, as "
                                     + region
                                     + " tells")
                             .orElse("it has lost its other regions")

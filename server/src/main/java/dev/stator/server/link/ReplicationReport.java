@@ -80,7 +80,8 @@ record ReplicationReport(
 
     /**
      * The alarm of a link replaces those of its tables that follow from it. A pause is no fault, so
-     * its time does not count for them.
+     * its time does not count for them. A region that shares no table, such as a removed one, may
+     * be down.
      */
     List<Condition> conditions(List<LinkState> links) {
         List<Condition> all = new ArrayList<>();
@@ -93,7 +94,8 @@ record ReplicationReport(
             if (link.isPaused) {
                 all.add(ofLink(AlarmKind.REPLICATION_PAUSED, link, "an operator has paused it"));
                 paused.add(link.peer);
-            } else if (problem.isPresent()) {
+            } else if (problem.isPresent()
+                    && tables.stream().anyMatch(it -> it.peerRegion().equals(link.peer))) {
                 all.add(ofLink(AlarmKind.REGION_UNREACHABLE, link, problem.get().cause()));
                 covers.put(link.peer, List.of(all.getLast().key()));
             }

@@ -52,7 +52,7 @@ final class ReconcileQuestion extends Question {
                 "reconcile",
                 "Lists the writes that only a removed region has, or applies them.",
                 "Run it in a region that remained. Each line has a table, a key, and what becomes of the put or delete: it 'wins' if it is the last write of its item, 'loses' to a later one, or is 'undecided' because the tombstones that would tell are gone. Only those that win are applied.",
-                "It reads both tables in full, and may be repeated. With --json each line is one object.");
+                "It knows only the tables that this region still has. It reads both sides in full, and may be repeated. With --json each line is one object.");
         exitCodes(
                 "No write that wins or is undecided is left.",
                 "Such writes are left, a table could not be compared, or the command failed.");
@@ -93,13 +93,14 @@ final class ReconcileQuestion extends Question {
         boolean applies = apply.getValue();
         if (!asJson) {
             out.println(
-                    "%s: %d, lose to later writes: %d, undecided: %d, tables not compared: %d"
+                    "%s: %d, lose to later writes: %d, undecided: %d, tables compared: %d of %d"
                             .formatted(
                                     applies ? "applied" : "win",
                                     count(Outcome.WINS),
                                     count(Outcome.LOSES),
                                     count(Outcome.UNDECIDED),
-                                    failedTables));
+                                    tables.size() - failedTables,
+                                    tables.size()));
         }
         return failedTables + count(Outcome.UNDECIDED) + (applies ? 0 : count(Outcome.WINS)) == 0
                 ? ToolsCommand.OK

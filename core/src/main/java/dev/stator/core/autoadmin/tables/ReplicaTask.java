@@ -79,12 +79,17 @@ final class ReplicaTask extends TableTask {
 
     /** A client's overrides are held to this region's quotas. What follows a peer is exempt. */
     private Optional<ApiError> aboveQuota(TableDescriptor before, TableDescriptor wanted) {
-        if (!(request.change() instanceof ReplicaChange.Decide)) {
+        if (!isOfClient()) {
             return Optional.empty();
         }
         return SharedSettings.overridden(before, wanted, context().wallMillis())
                 .flatMap(replica -> aboveQuota(replica).stream())
                 .findFirst();
+    }
+
+    private boolean isOfClient() {
+        return request.change() instanceof ReplicaChange.Decide
+                || request.change() instanceof ReplicaChange.ChangeAlone;
     }
 
     private void write(TableRecord before, TableDescriptor wanted) {
@@ -110,7 +115,6 @@ final class ReplicaTask extends TableTask {
     /** A removal must not wait for partitions: one call of an operator makes many. */
     @Override
     boolean takesEffectLater() {
-        return request.change() instanceof ReplicaChange.Decide
-                || request.change() instanceof ReplicaChange.Follow;
+        return isOfClient() || request.change() instanceof ReplicaChange.Follow;
     }
 }

@@ -169,7 +169,8 @@ public final class TableAdmin {
                                     var _,
                                     ReplicaChange.Setting(TableChange shared)) ->
                             shared;
-                    case ReplicaChange.ChangeAlone(TableChange capacity) -> capacity;
+                    case ReplicaChange.ChangeAlone(ReplicaChange.Setting(TableChange capacity)) ->
+                            capacity;
                     default -> null;
                 };
         if (setting != null) {

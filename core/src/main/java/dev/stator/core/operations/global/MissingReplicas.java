@@ -1,10 +1,12 @@
 package dev.stator.core.operations.global;
 
+import static dev.stator.core.consumer.ConsumerTable.text;
 import static dev.stator.core.consumer.ConsumerTable.value;
 
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.ConsumerTable.ItemKey;
 import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.wire.FeatureLevel;
@@ -15,6 +17,7 @@ import dev.stator.model.admin.ReplicationCall.LostReplica;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +25,12 @@ import java.util.function.Consumer;
 
 /**
  * The replicas that this region has lost, as by a restore to a time before their creation. Only the
- * other regions know of them. The {@link ConsumerTable} has the last report of each region.
+ * other regions know of them. The {@link ConsumerTable} has each report until its region says that
+ * it does not list the replica.
  */
 public final class MissingReplicas {
     private static final String PARTITION = "missing";
-    private static final long VALID_MILLIS_MAX = 300_000;
+    private static final int LISTED_MAX = 10;
 
     private MissingReplicas() {}
 
@@ -34,43 +38,47 @@ public final class MissingReplicas {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.FAILBACK));
         }
-        String name = ControlPlane.bindTable(context, report.target().tableName());
+        PeerCall.Target target = report.target();
+        String name = ControlPlane.bindTable(context, target.tableName());
+        ConsumerTable.Write write =
+                new ConsumerTable.Write(
+                        new ItemKey(PARTITION, target.toReplicaId()),
+                        "SET #account = :account, #table = :table, #region = :region, #peer = :peer",
+                        "",
+                        Map.of(
+                                ":account",
+                                value(context.accountId()),
+                                ":table",
+                                value(name),
+                                ":region",
+                                value(fromRegion),
+                                ":peer",
+                                value(target.fromReplicaId())));
         CallBack.describe(
                 context,
                 fromRegion,
-                report.target(),
+                target,
                 description -> {
-                    GlobalTable global =
-                            description instanceof PeerAnswer.Replica caller
-                                    ? caller.table().settings().global()
-                                    : null;
-                    if (global == null
-                            || global.replicaWith(report.target().toReplicaId())
-                                    .filter(it -> it.status() == GlobalTable.Status.ACTIVE)
-                                    .isEmpty()) {
+                    if (lists(description, target)) {
+                        store(context, write);
+                    } else {
                         context.fail(
                                 Refusal.invalid("The calling region does not list that replica")
                                         .error());
-                        return;
                     }
-                    long untilMillis =
-                            context.arrivedAtMillis()
-                                    + Math.clamp(report.validMillis(), 0, VALID_MILLIS_MAX);
-                    store(
-                            context,
-                            new ConsumerTable.Write(
-                                    new ItemKey(PARTITION, fromRegion),
-                                    "SET #account = :account, #table = :table, #until = :until",
-                                    "",
-                                    Map.of(
-                                            ":account",
-                                            value(context.accountId()),
-                                            ":table",
-                                            value(name),
-                                            ":until",
-                                            value(untilMillis))));
                 },
                 context::fail);
+    }
+
+    private static boolean lists(PeerAnswer.Description description, PeerCall.Target target) {
+        GlobalTable global =
+                description instanceof PeerAnswer.Replica caller
+                        ? caller.table().settings().global()
+                        : null;
+        return global != null
+                && global.replicaWith(target.toReplicaId())
+                        .filter(it -> it.status() == GlobalTable.Status.ACTIVE)
+                        .isPresent();
     }
 
     /** A region that has come back empty has no table for it yet. The report comes again. */
@@ -88,23 +96,27 @@ public final class MissingReplicas {
                 });
     }
 
-    /** Reads the reports that still count. An error fails the request. */
+    /** Reads the first reports, and drops those that have ended. An error fails the request. */
     public static void read(OperationContext context, Consumer<List<LostReplica>> then) {
         ProgressStore.table(context)
                 .query(
                         new ItemKey(PARTITION, ""),
                         Optional.empty(),
-                        page ->
-                                then.accept(
-                                        page.items().stream()
-                                                .filter(item ->
-                                                        counts(item, context.arrivedAtMillis()))
-                                                .map(item ->
-                                                        new LostReplica(
-                                                                ConsumerTable.text(item, "account"),
-                                                                ConsumerTable.text(item, "table"),
-                                                                ItemKey.of(item).sort()))
-                                                .toList()),
+                        page -> {
+                            List<Item> reports = page.items().stream().limit(LISTED_MAX).toList();
+                            List<LostReplica> lost = new ArrayList<>();
+                            FanOut.run(
+                                    reports.size(),
+                                    (index, done) ->
+                                            check(context, reports.get(index), lost::add, done),
+                                    () -> {
+                                        if (lost.isEmpty() && page.items().size() > LISTED_MAX) {
+                                            read(context, then);
+                                        } else {
+                                            then.accept(lost);
+                                        }
+                                    });
+                        },
                         error -> {
                             if (error instanceof ApiError.ResourceNotFound) {
                                 then.accept(List.of());
@@ -114,9 +126,36 @@ public final class MissingReplicas {
                         });
     }
 
-    /** A report that a wrong clock has dated far ahead counts for nothing. */
-    private static boolean counts(Item item, long nowMillis) {
-        long leftMillis = ConsumerTable.number(item, "until") - nowMillis;
-        return leftMillis > 0 && leftMillis <= VALID_MILLIS_MAX;
+    /** A report stays while its region is silent. */
+    private static void check(
+            OperationContext context, Item report, Consumer<LostReplica> found, Runnable done) {
+        LostReplica lost =
+                new LostReplica(
+                        text(report, "account"), text(report, "table"), text(report, "region"));
+        ItemKey key = ItemKey.of(report);
+        PeerCall.Target target =
+                new PeerCall.Target(lost.account(), lost.table(), text(report, "peer"), key.sort());
+        Runnable stays =
+                () -> {
+                    found.accept(lost);
+                    done.run();
+                };
+        Runnable ends =
+                () ->
+                        ProgressStore.table(context)
+                                .write(
+                                        ConsumerTable.Write.delete(key, "", Map.of()),
+                                        done,
+                                        context::fail);
+        if (context.peers().regionsOf(lost.account()).contains(lost.region())) {
+            CallBack.describe(
+                    context,
+                    lost.region(),
+                    target,
+                    description -> (lists(description, target) ? stays : ends).run(),
+                    _ -> stays.run());
+        } else {
+            ends.run();
+        }
     }
 }

@@ -28,6 +28,7 @@ import java.util.function.LongConsumer;
  * replicas        ID          state, a ReplicaState
  * links/ID        PEER'S ID   state, a LinkState
  * links/ID        admitted/PEER'S ID   state, an AdmittedTerms
+ * ended           ID          at, the time when its state was removed
  * verifications   ID          request, the number of the operator's last one
  * replicators     ...         the leases, each named by an ID
  * </pre>
@@ -60,6 +61,10 @@ public final class ProgressStore {
         return linkKey(replicaId, "admitted/" + peerId);
     }
 
+    public static ItemKey endKey(String replicaId) {
+        return new ItemKey("ended", replicaId);
+    }
+
     public static ItemKey requestKey(String replicaId) {
         return new ItemKey("verifications", replicaId);
     }
@@ -73,6 +78,22 @@ public final class ProgressStore {
                 state ->
                         then.accept(
                                 state.map(ReplicaState::progress).orElse(ReplicaProgress.NONE)));
+    }
+
+    /**
+     * Tells whether this region has run a replica. One that a restore has lost has left no trace.
+     */
+    static void readWasHere(OperationContext context, String replicaId, Consumer<Boolean> then) {
+        get(
+                context,
+                replicaKey(replicaId),
+                state -> {
+                    if (state.isPresent()) {
+                        then.accept(true);
+                    } else {
+                        get(context, endKey(replicaId), end -> then.accept(end.isPresent()));
+                    }
+                });
     }
 
     /** Reads a replica's state, and whether the process that has stored it is still there. */

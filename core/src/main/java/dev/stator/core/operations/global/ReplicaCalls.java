@@ -5,6 +5,7 @@ import static dev.stator.core.operations.tables.SharedTables.globalOf;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.tables.ReplicaChanges;
 import dev.stator.core.operations.tables.ReplicaRules;
 import dev.stator.core.operations.tables.SharedTables;
 import dev.stator.core.operations.tables.TableQuota;
@@ -84,14 +85,27 @@ final class ReplicaCalls {
                         then.accept(table);
                     } else if (former.contains(target.fromReplicaId())) {
                         answer(new PeerAnswer.Removed());
+                    } else if (former.contains(target.toReplicaId())) {
+                        answer(new PeerAnswer.Left());
+                    } else if (ReplicaChanges.idOf(table).equals(target.toReplicaId())) {
+                        answer(new PeerAnswer.Missing());
                     } else {
-                        answer(
-                                former.contains(target.toReplicaId())
-                                        ? new PeerAnswer.Left()
-                                        : new PeerAnswer.Missing());
+                        answerWithoutReplica();
                     }
                 },
-                () -> answer(new PeerAnswer.Missing()));
+                this::answerWithoutReplica);
+    }
+
+    /** The table may have been deleted since the replica has ended. */
+    private void answerWithoutReplica() {
+        if (context.featureLevel() < FeatureLevel.FAILBACK || target.toReplicaId().isEmpty()) {
+            answer(new PeerAnswer.Missing());
+            return;
+        }
+        ProgressStore.readWasHere(
+                context,
+                target.toReplicaId(),
+                wasHere -> answer(wasHere ? new PeerAnswer.Left() : new PeerAnswer.Missing()));
     }
 
     /** Returns whether a region's descriptor has the caller's replica and the called one. */

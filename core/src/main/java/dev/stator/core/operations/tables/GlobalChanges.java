@@ -86,9 +86,12 @@ public final class GlobalChanges {
                                     new IamResource.Replica(peer.region(), name, false));
                         }
                     }
-                    ChangeAdmission.check(
-                            global.table.withStatus(global.table.shownStatus()), change);
-                    global.changeSetting(change);
+                    Runnable admission =
+                            () ->
+                                    ChangeAdmission.check(
+                                            global.table.withStatus(global.table.shownStatus()),
+                                            change);
+                    global.changeSetting(new ReplicaChange.Setting(change), admission);
                 });
     }
 
@@ -158,7 +161,7 @@ public final class GlobalChanges {
                 SequencedMap<String, ReplicaOverrides> byRegion = new TreeMap<>();
                 updates.forEach(each ->
                         byRegion.merge(each.region(), each.overrides(), ReplicaOverrides::plus));
-                askPeers(() -> decide(new ReplicaChange.Update(byRegion)));
+                changeSetting(new ReplicaChange.Update(byRegion), () -> {});
             }
             case DELETE ->
                     askPeers(() ->
@@ -183,13 +186,21 @@ public final class GlobalChanges {
     }
 
     /**
-     * Only peers that were seen at the feature level of failback take a change of capacity later.
+     * Only peers that were seen at the feature level of failback, or are new, take a change of
+     * capacity later.
+     *
+     * @param admission throws if the state of the replicas does not admit the change
      */
-    private void changeSetting(TableChange change) {
-        if (SharedSettings.isOfCapacity(change)
-                && globalOf(table).peers().stream()
-                        .allMatch(peer -> peer.reachedGeneration() > 0)) {
-            alone = new ReplicaChange.ChangeAlone(change);
+    private void changeSetting(ReplicaChange.Decision decision, Runnable admission) {
+        if (context.featureLevel() < FeatureLevel.FAILBACK
+                || !ReplicaDecisions.mayBeAlone(decision)
+                || !globalOf(table).peers().stream()
+                        .allMatch(peer ->
+                                peer.reachedGeneration() > 0
+                                        || peer.status() == GlobalTable.Status.CREATING)) {
+            admission.run();
+        } else {
+            alone = new ReplicaChange.ChangeAlone(decision);
             context.after(
                     ALONE_AFTER_NANOS,
                     () -> {
@@ -198,7 +209,10 @@ public final class GlobalChanges {
                         }
                     });
         }
-        askPeers(() -> decide(new ReplicaChange.Setting(change)));
+        askPeers(() -> {
+            admission.run();
+            decide(decision);
+        });
     }
 
     private void changeAlone() {

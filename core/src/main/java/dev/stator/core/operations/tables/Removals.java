@@ -10,6 +10,7 @@ import dev.stator.model.table.GlobalTable.Removal;
 import dev.stator.model.table.GlobalTable.Replica;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
+import java.util.List;
 
 /** What a table remembers when an operator has removed one of its regions, on either side. */
 final class Removals {
@@ -39,12 +40,12 @@ final class Removals {
 
     static TableDescriptor followed(
             TableDescriptor table, ReplicaChange.FollowRemoval removal, long nowMillis) {
-        GlobalTable global = globalOf(table);
+        GlobalTable global = table.settings().global();
         TableDescriptor noted = table;
-        for (Replica peer : global.peers()) {
+        for (Replica peer : global == null ? List.<Replica>of() : global.peers()) {
             if (removal.replicaId().equals(peer.id())
-                    || removal.replicaId().equals(global.own().id())) {
-                noted = noted(noted, removalOf(peer, global, nowMillis));
+                    || removal.replicaId().equals(ReplicaChanges.idOf(table))) {
+                noted = noted(noted, removalOf(peer, globalOf(table), nowMillis));
             }
         }
         TableDescriptor rest = ReplicaChanges.removed(noted, removal.replicaId());

@@ -49,6 +49,7 @@ public final class ReplicaChanges {
             int level) {
         boolean mayBeRegional =
                 change instanceof ReplicaChange.Decide
+                        || change instanceof ReplicaChange.FollowRemoval
                         || change instanceof ReplicaChange.Release
                         || change instanceof ReplicaChange.AcceptRemoval;
         if (change instanceof ReplicaChange.Decide && !idOf(table).equals(replicaId)) {

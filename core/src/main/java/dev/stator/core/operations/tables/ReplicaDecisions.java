@@ -38,15 +38,7 @@ final class ReplicaDecisions {
                         || global.generation() != decide.generation()) {
             throw ReplicaRules.changing(table);
         }
-        TableDescriptor decided =
-                switch (decide.decision()) {
-                    case ReplicaChange.Create create ->
-                            added(table, decide.fromRegion(), create, nowMillis);
-                    case ReplicaChange.Update update ->
-                            overridden(table, update.byRegion(), nowMillis);
-                    case ReplicaChange.Setting(TableChange change) ->
-                            changed(table, decide.fromRegion(), change, nowMillis);
-                };
+        TableDescriptor decided = applied(table, decide.fromRegion(), decide.decision(), nowMillis);
         if (decided.equals(table)) {
             return table;
         }
@@ -67,17 +59,58 @@ final class ReplicaDecisions {
         return ReplicaChanges.with(decided, isOfCapacity ? dated(next, nowMillis) : next);
     }
 
-    /** Changes the capacity in any replica, and leaves the generation as it is. */
-    static TableDescriptor changedAlone(TableDescriptor table, TableChange change, long nowMillis) {
-        if (!SharedSettings.isOfCapacity(change)) {
+    /** Returns whether the decision changes nothing but capacity. */
+    static boolean mayBeAlone(ReplicaChange.Decision decision) {
+        return switch (decision) {
+            case ReplicaChange.Create _ -> false;
+            case ReplicaChange.Update update ->
+                    update.byRegion().values().stream()
+                            .allMatch(
+                                    it -> it.withoutReads(_ -> true).equals(ReplicaOverrides.NONE));
+            case ReplicaChange.Setting(TableChange change) -> SharedSettings.isOfCapacity(change);
+        };
+    }
+
+    /**
+     * Changes the capacity in any replica, and leaves the generation as it is. A peer that joins or
+     * leaves holds nothing up, since it may be the one that is away.
+     */
+    static TableDescriptor changedAlone(
+            TableDescriptor table, ReplicaChange.Decision decision, long nowMillis) {
+        GlobalTable global = globalOf(table);
+        if (!mayBeAlone(decision)) {
             throw Refusal.invalid("One replica alone changes only the capacity");
         }
-        TableDescriptor changed = changed(table, globalOf(table).region(), change, nowMillis);
-        if (changed.equals(table)) {
+        TableDescriptor settled =
+                ReplicaChanges.with(
+                        table,
+                        global.withEach(it ->
+                                it.equals(global.own())
+                                        ? it
+                                        : it.withStatus(GlobalTable.Status.ACTIVE)));
+        TableDescriptor changed = applied(settled, global.region(), decision, nowMillis);
+        if (changed.equals(settled)) {
             return table;
         }
         SharedTables.checked(changed);
-        return ReplicaChanges.with(changed, dated(globalOf(changed), nowMillis));
+        return ReplicaChanges.with(
+                changed,
+                dated(globalOf(changed), nowMillis)
+                        .withEach(it ->
+                                it.withStatus(global.replicaWith(it.id()).orElseThrow().status())));
+    }
+
+    private static TableDescriptor applied(
+            TableDescriptor table,
+            String fromRegion,
+            ReplicaChange.Decision decision,
+            long nowMillis) {
+        return switch (decision) {
+            case ReplicaChange.Create create -> added(table, fromRegion, create, nowMillis);
+            case ReplicaChange.Update update -> overridden(table, update.byRegion(), nowMillis);
+            case ReplicaChange.Setting(TableChange change) ->
+                    changed(table, fromRegion, change, nowMillis);
+        };
     }
 
     private static GlobalTable dated(GlobalTable global, long nowMillis) {

@@ -52,8 +52,7 @@ public final class SharedSettings {
     }
 
     static boolean isOfCapacity(TableChange change) {
-        return change instanceof TableChange.ThroughputChange
-                || change instanceof TableChange.Warmth;
+        return change instanceof TableChange.ThroughputChange;
     }
 
     /** Returns whether a change concerns all replicas. The stream is shared, but never changes. */
