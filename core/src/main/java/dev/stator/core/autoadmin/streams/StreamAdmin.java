@@ -4,6 +4,8 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.core.wire.StreamShardChoice;
+import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
 
 /** The streams of all tables during one tenure: takes requests about them, and ages them. */
@@ -25,7 +27,14 @@ public final class StreamAdmin {
     }
 
     public void describe(AdminRequest.DescribeStreamShards request, Consumer<AdminResponse> reply) {
-        reader.describe(request, reply);
+        reader.describe(
+                request,
+                stream -> {
+                    if (request.choice() instanceof StreamShardChoice.OfGroup(long groupId)) {
+                        rollover.query(stream, new GroupId(groupId));
+                    }
+                },
+                reply);
     }
 
     public void describe(AdminRequest.DescribeAccess request, Consumer<AdminResponse> reply) {

@@ -57,12 +57,16 @@ final class StreamReader {
                                 find(request.accountId(), request.stream()).described()));
     }
 
-    void describe(AdminRequest.DescribeStreamShards request, Consumer<AdminResponse> reply) {
+    void describe(
+            AdminRequest.DescribeStreamShards request,
+            Consumer<StreamDescriptor> described,
+            Consumer<AdminResponse> reply) {
         ask(
                 reply,
                 () -> {
                     Found found = find(request.accountId(), request.stream());
                     StreamDescriptor stream = found.described().narrowedTo(request.choice());
+                    described.accept(stream);
                     OptionalLong since = context.records().clusterLevel().namedSinceMillis();
                     if (found.stream().hasEnds()) {
                         return new AdminResponse.StreamWithEnds(stream, since.orElseThrow());

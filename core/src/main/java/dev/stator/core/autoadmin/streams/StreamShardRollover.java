@@ -8,10 +8,12 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,9 +34,16 @@ import org.jspecify.annotations.Nullable;
  * readers which shard follows. A reader that reaches the end before the record has it sees an open
  * shard. A partition is only asked to end the shard that the record has as its last, so it is at
  * most one shard ahead of the record, even if messages are lost.
+ *
+ * <p>If the clock goes back before the report has arrived, the shard is no longer old, and its
+ * readers would wait until it is again. So a reader's question about a partition is passed on to
+ * it.
  */
 final class StreamShardRollover {
     private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** No stream has it, so the partition ends nothing, and only reports its last shard. */
+    private static final String NO_LABEL = "";
 
     /** How many partitions are asked at a time; the others follow later. */
     static final int ASKED_MAX = 100;
@@ -55,6 +64,9 @@ final class StreamShardRollover {
     private final long lookEveryNanos;
     private final TableSweep sweep;
     private final NavigableMap<GroupId, Ending> endings = new TreeMap<>();
+
+    /** The partitions that were asked for their last shard, without being asked to end it. */
+    private final Map<GroupId, Ending> queries = new TreeMap<>();
 
     /** Whether a record is being changed. */
     private boolean noting;
@@ -94,6 +106,7 @@ final class StreamShardRollover {
             endings.values()
                     .removeIf(ending ->
                             ending.next == null && now - ending.askedNanos >= lookEveryNanos);
+            queries.values().removeIf(query -> now - query.askedNanos >= ASK_AGAIN_NANOS);
             sweep.advance(this::findOld);
         }
         if (askAtNanos - now <= 0 && !endings.isEmpty()) {
@@ -124,24 +137,44 @@ final class StreamShardRollover {
     }
 
     private void ask(GroupId group, Ending ending) {
-        if (ending.next != null) {
+        if (ending.next == null) {
+            send(group, ending.shard.label(), ending.shard.sinceLsn());
+        }
+    }
+
+    /** Asks a partition of an enabled stream whether it is a shard ahead of the record. */
+    void query(StreamDescriptor stream, GroupId group) {
+        if (context.records().level() < FeatureLevel.NODES_JOIN
+                || !stream.stream().enabled()
+                || queries.size() >= ASKED_MAX
+                || queries.containsKey(group)
+                || endings.containsKey(group)) {
             return;
         }
+        stream.find(group.value())
+                .ifPresent(part -> {
+                    StreamBounds shard =
+                            new StreamBounds(
+                                    stream.stream().label(),
+                                    part.shards().last().sinceLsn(),
+                                    StreamBounds.OPEN);
+                    queries.put(group, new Ending(stream.table().id(), shard, context.nowNanos()));
+                    send(group, NO_LABEL, 0);
+                });
+    }
+
+    private void send(GroupId group, String label, long sinceLsn) {
         context.routes()
                 .find(group)
                 .ifPresent(route ->
                         context.send(
                                 Address.storage(route.leader()),
-                                new EndStreamShard(
-                                        context.newCallId(),
-                                        group,
-                                        ending.shard.label(),
-                                        ending.shard.sinceLsn())));
+                                new EndStreamShard(context.newCallId(), group, label, sinceLsn)));
     }
 
     /** Takes a partition's report of its last stream shard. */
     void defined(TableDefined answer) {
-        Ending ending = endings.get(answer.group());
+        Ending ending = endings.getOrDefault(answer.group(), queries.get(answer.group()));
         if (ending == null) {
             return;
         }
@@ -150,6 +183,8 @@ final class StreamShardRollover {
                 .filter(last -> last.sinceLsn() > ending.shard.sinceLsn())
                 .ifPresent(last -> {
                     ending.next = last;
+                    endings.put(answer.group(), ending);
+                    queries.remove(answer.group());
                     note();
                 });
     }

@@ -9,15 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.autoadmin.records.StreamRecord;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminRequest.DescribeStream;
 import dev.stator.core.wire.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.core.wire.StreamShardLine;
 import dev.stator.core.wire.StreamShardLine.Opening;
 import dev.stator.core.wire.StreamShardName;
@@ -121,6 +124,30 @@ class StreamShardRolloverTest {
                 .allMatch(line -> line.openings().size() <= RETENTION_MILLIS / SHARD_MILLIS + 2);
         StreamRecord record = world.store.table(ACCOUNT, TABLE).orElseThrow().streams().getFirst();
         assertThat(record.bounds()).allMatch(line -> line.origin().isPresent());
+    }
+
+    @Test
+    void aReaderFindsAShardWhoseReportWasLostBeforeTheClockWentBack() {
+        begin();
+        long group = described(world).table().partitions().getFirst().groupId();
+        world.isLost = it -> it.message() instanceof IndexMessage.TableDefined;
+        world.wallAheadMillis = 2 * SHARD_MILLIS;
+        world.run(LATE_MILLIS);
+        world.wallAheadMillis = 0;
+        world.run(LATE_MILLIS);
+        world.isLost = _ -> false;
+
+        for (int i = 0; i < 2; i++) {
+            world.ask(
+                    new AdminRequest.DescribeStreamShards(
+                            ACCOUNT,
+                            new StreamName(TABLE, LABEL),
+                            new StreamShardChoice.OfGroup(group)));
+            world.run(1_000);
+        }
+
+        assertThat(described(world).bounds().getFirst().openings()).hasSize(2);
+        assertThat(world.partitions.ends.get(new GroupId(group))).hasSize(1);
     }
 
     @Test
