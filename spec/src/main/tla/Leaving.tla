@@ -85,9 +85,10 @@ DeleteTable(r) ==
     /\ isMeant' = (IsLast(r) \/ IsOvertaking(r))
     /\ UNCHANGED succeeded
 
-(* A region learns that it was removed. Before that, a removal only makes its calls fail.         *)
+(* A region learns that it was removed. Before that, a removal only makes its calls fail. One     *)
+(* that is deleting its replica keeps it, if it has not handed all its writes over yet.           *)
 RemoveRegion(r) ==
-    /\ r \in Removable /\ IsActive(r) /\ Become(r, "regional")
+    /\ r \in Removable /\ status[r] # "regional" /\ Become(r, "regional")
     /\ UNCHANGED <<succeeded, isMeant>>
 
 Next ==

@@ -128,7 +128,9 @@ class PlantedBugTest {
                 "DROP_UNCHANGED_WRITES",
                 "HIDE_TRIMMED_RECORDS",
                 "EXPIRE_WITH_NEW_VERSION",
-                "SILENCE_AS_REMOVAL"
+                "SILENCE_AS_REMOVAL",
+                "OVERSTATE_ARRIVALS",
+                "ADMIT_ANY_TERM"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {
         Search search = SEARCHES.getOrDefault(bug, Search.anyFaults(1, 0));

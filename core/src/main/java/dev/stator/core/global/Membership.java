@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * DISASSOCIATING  and is then deleted or becomes regional
  * </pre>
  *
- * A peer's {@code Removed} makes it regional in any state. Silence and {@code Missing} do nothing.
+ * A peer's {@code Removed} makes it regional, unless it has handed all its writes over. Silence and
+ * {@code Missing} do nothing.
  */
 public final class Membership {
     /** Lets the writes finish that a router had admitted before the replica stopped serving. */
@@ -102,7 +103,7 @@ public final class Membership {
                 global.peers().stream()
                         .filter(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)
                         .findFirst();
-        if (global.own().status().isLeaving()) {
+        if (global.own().status().isLeaving() && (remover.isEmpty() || !mustMarkHandover(table))) {
             if (table.status() == TableStatus.ACTIVE && leave(table, own, told)) {
                 changes.addFirst(end);
             }
@@ -153,8 +154,8 @@ public final class Membership {
                         new ReplicaChange.Note(
                                 peer.id(),
                                 reached,
-                                global.round() > theirs.round() + 1 ? Fault.REFUSED : Fault.NONE));
-                isRefused |= theirs.round() > global.round() + 1;
+                                theirs.isRefusedBy(global) ? Fault.REFUSED : Fault.NONE));
+                isRefused |= global.isRefusedBy(theirs);
             } else if (told.get(peer.id()) instanceof PeerAnswer.Missing
                     && peer.status() == Status.ACTIVE) {
                 notes.add(
@@ -294,17 +295,28 @@ public final class Membership {
                                 told.get(peer.id()) == null
                                         || told.get(peer.id()) instanceof PeerAnswer.Replica)
                         .toList();
-        if (waiting.stream()
-                .allMatch(peer ->
-                        tableOf(peer, told)
-                                .filter(theirs -> hasSettings(theirs, table))
-                                .filter(theirs ->
-                                        hasWrites(peer, own) || refusesWrites(theirs, table))
-                                .isPresent())) {
-            waiting.forEach(peer ->
-                    call(table, peer, new PeerCall.Leave(GlobalChanges.target(table, peer))));
+        if (!waiting.isEmpty()
+                && waiting.stream()
+                        .allMatch(peer ->
+                                tableOf(peer, told)
+                                        .filter(theirs -> hasSettings(theirs, table))
+                                        .filter(theirs ->
+                                                hasWrites(peer, own)
+                                                        || refusesWrites(theirs, table))
+                                        .isPresent())) {
+            if (mustMarkHandover(table)) {
+                make(table, new ReplicaChange.Intend(0, GlobalTable.Intent.LEAVING));
+            } else {
+                waiting.forEach(peer ->
+                        call(table, peer, new PeerCall.Leave(GlobalChanges.target(table, peer))));
+            }
         }
         return waiting.isEmpty();
+    }
+
+    /** Until then, a peer's {@code Removed} can only be the work of an operator. */
+    private boolean mustMarkHandover(TableDescriptor table) {
+        return port.featureLevel() >= FeatureLevel.FAILBACK && !globalOf(table).hasHandedOver();
     }
 
     private boolean hasWrites(Replica peer, ReplicaProgress own) {
@@ -315,7 +327,7 @@ public final class Membership {
 
     /** The writes of a replica that was restored from old copies would never arrive. */
     private static boolean refusesWrites(TableDescriptor peer, TableDescriptor table) {
-        return globalOf(peer).round() > globalOf(table).round() + 1;
+        return globalOf(table).isRefusedBy(globalOf(peer));
     }
 
     private static boolean hasSettings(TableDescriptor peer, TableDescriptor table) {

@@ -95,6 +95,32 @@ class FailbackTest {
     }
 
     @Test
+    void aRemovedReplicaThatWasBeingDeletedKeepsItsUnsentWrites() {
+        createIn(regions, "a", "b");
+        b.isStalled = true;
+        a.run(replica(DELETE, "b"));
+        regions.settle();
+        a.run(removeRegion("b", true));
+        regions.settle();
+
+        assertThat(b.table().describedStatus()).isEqualTo(TableStatus.ACTIVE);
+        assertThat(former(b).removalOf("a").orElseThrow().keepsVersions()).isTrue();
+        assertThat(Staleness.endOf(b.table()).flatMap(EndedTable::endedBy)).contains("a");
+    }
+
+    @Test
+    void aRefusedReplicaChangesNoOther() {
+        createIn(regions, "a", "b");
+        a.run(new ChangeReplicasRequest(TABLE, a.global().own().id(), new ReplicaChange.Round(2)));
+        regions.settle();
+
+        assertThat(b.refuse(replica(DELETE, "a")).message()).contains("restored from an old copy");
+        a.run(replica(DELETE, "b"));
+        regions.settle();
+        assertThat(b.find()).isEmpty();
+    }
+
+    @Test
     void aCopyOfARegionChangesNothingInTheOthers() {
         createIn(regions, "a", "b");
         set(a, new TableChange.DeletionProtection(true));

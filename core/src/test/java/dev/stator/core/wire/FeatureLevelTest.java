@@ -53,6 +53,18 @@ class FeatureLevelTest {
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
+        if (Stream.of(
+                        "Intend",
+                        "DeleteFor",
+                        "Note",
+                        "ChangeAlone",
+                        "RemoveLost",
+                        "FollowRemoval",
+                        "Release",
+                        "AcceptRemoval")
+                .anyMatch(kind -> text.contains("ReplicaChange." + kind + "("))) {
+            return FeatureLevel.FAILBACK;
+        }
         if (Stream.of("VectorSearch", "VectorIndex(", "vectorBytes=").anyMatch(text::contains)) {
             return FeatureLevel.VECTOR_INDEXES;
         }

@@ -53,6 +53,9 @@ public record GlobalTable(
     public record Intent(long number, String digest) {
         /** Tells a peer that the region stores intents, and has none. */
         public static final Intent NONE = new Intent(0, "");
+
+        /** The digest that a replica stores before it tells the others that it has left. */
+        public static final String LEAVING = "leaving";
     }
 
     /**
@@ -261,6 +264,18 @@ public record GlobalTable(
     /** Returns whether a peer still lacks a change of the shared settings. */
     public boolean isChangeUnderWay() {
         return replicas.stream().anyMatch(it -> it.lacks(generation));
+    }
+
+    /**
+     * Returns whether this replica is so far behind a peer that the peer takes none of its writes.
+     */
+    public boolean isRefusedBy(GlobalTable peer) {
+        return peer.round > round + 1;
+    }
+
+    /** Returns whether this replica is leaving, and all its writes have reached the others. */
+    public boolean hasHandedOver() {
+        return intent != null && intent.digest().equals(Intent.LEAVING);
     }
 
     public GlobalTable withEach(UnaryOperator<Replica> change) {

@@ -132,7 +132,7 @@ record Failbacks(
         victim.replica.setMember(true);
     }
 
-    /** No checker knows the copy's writes, so one that arrives is a violation. */
+    /** The copy must neither send its writes nor change a table of the others. */
     void startSecondCluster(Region victim, PlantedBug bug) {
         SimulatedCluster copy = victim.copyAside();
         script.pass(LATER_NANOS);
@@ -142,21 +142,21 @@ record Failbacks(
                         new ReplicatorProcess(process, script.simulation(), bug)
                                 .host(link.endOf(victim.name, "elsewhere", process)));
         Region peer = others(victim).getFirst();
+        ApiRequest write =
+                ApiCalls.write(
+                        clients.put(
+                                new ItemKey(Region.TABLE, "staging", "row"), OptionalLong.empty()),
+                        ReturnValue.NONE,
+                        0);
         List<ApiRequest> changes =
                 List.of(
+                        write,
                         Operator.update(ReplicaUpdate.Kind.DELETE, peer),
                         new DeleteTableRequest(Region.TABLE));
         script.until(
                 peer.name + " reports the second cluster",
                 () -> {
-                    send(
-                            copy,
-                            ApiCalls.write(
-                                    clients.put(
-                                            new ItemKey(Region.TABLE, "staging", "row"),
-                                            OptionalLong.empty()),
-                                    ReturnValue.NONE,
-                                    0));
+                    send(copy, write);
                     return link.hasReportedDuplicate(peer, victim);
                 });
         script.simulation().happened(RareEvent.DUPLICATE_REFUSED);

@@ -116,6 +116,12 @@ final class LinkTap implements SimulatedLink.Tap {
                                         .toList()));
     }
 
+    /** Rounds are so short here that their fence would mostly hide it. */
+    @Override
+    public void secondClusterWrites(String region) {
+        violations.add("membership", "a second cluster sends writes as " + region);
+    }
+
     /** Returns how often a region has admitted the terms of another one. */
     int admissions(Region from, Region in) {
         return admitted.getOrDefault(from.name + " in " + in.name, 0);

@@ -40,6 +40,9 @@ record RegionReading(Script script, Region region) {
     /** As many empty pages in a row mean that an open shard has been read to its end. */
     private static final int EMPTY_PAGES = 10;
 
+    /** A shard that is just ending gives no records until its successor is listed. */
+    private static final long EMPTY_PAGE_NANOS = 30 * Script.MILLIS;
+
     void check() {
         SimulatedCluster cluster = region.cluster();
         script.untilNone(() -> PreparedItemsChecker.held(cluster, groups()));
@@ -192,6 +195,9 @@ record RegionReading(Script script, Region region) {
             records.addAll(page.records());
             emptyPages = page.records().isEmpty() ? emptyPages + 1 : 0;
             iterator = page.nextShardIterator();
+            if (emptyPages > 1) {
+                script.pass(EMPTY_PAGE_NANOS);
+            }
         }
         return iterator.isEmpty();
     }

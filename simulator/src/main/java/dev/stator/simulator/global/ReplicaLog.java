@@ -12,6 +12,7 @@ import dev.stator.core.wire.Version;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.GlobalTable;
 import dev.stator.replication.GroupId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -143,10 +144,15 @@ final class ReplicaLog {
         Command.TableDefined defined =
                 (Command.TableDefined)
                         CommandCodec.decode(SealedRow.open(catalog.value().toArray()));
-        if (defined.catalog().definition().global() != null) {
-            globalGroups.add(batch.groupId());
-        } else if (globalGroups.remove(batch.groupId())) {
+        GlobalTable.Definition global = defined.catalog().definition().global();
+        if (globalGroups.contains(batch.groupId())
+                && (global == null || global.peerIds().isEmpty())) {
             listener.becameRegional();
+        }
+        if (global != null) {
+            globalGroups.add(batch.groupId());
+        } else {
+            globalGroups.remove(batch.groupId());
         }
         for (Row row : List.copyOf(rows.values())) {
             byte[] key = StoreKey.of(StoreKey.tombstones(tableId), row.key());

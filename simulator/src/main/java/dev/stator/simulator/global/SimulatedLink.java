@@ -67,6 +67,9 @@ final class SimulatedLink {
 
         /** Returns what the caller gets in place of the answer. */
         PeerAnswer answered(Region region, PeerCall<?> call, PeerAnswer answer);
+
+        /** A copy of the region, at another site, sends writes. */
+        void secondClusterWrites(String region);
     }
 
     SimulatedLink(Simulation simulation, FaultPlan plan, Tap tap) {
@@ -200,6 +203,9 @@ final class SimulatedLink {
                     PeerCall<R> call,
                     Consumer<R> answered,
                     Consumer<ApiError> failed) {
+                if (!site.equals(own) && call instanceof PeerCall.ApplyWrites) {
+                    tap.secondClusterWrites(own);
+                }
                 boolean[] hasEnded = new boolean[1];
                 Consumer<byte[]> end =
                         bytes ->

@@ -157,7 +157,12 @@ final class ReplicaCalls {
             Consumer<Optional<GlobalTable.Intent>> then) {
         confirm(caller -> {
             Optional<GlobalTable.Intent> intent = caller.map(GlobalTable::intent);
-            if (intent.isPresent()
+            if (caller.filter(it -> it.isRefusedBy(globalOf(table))).isPresent()) {
+                context.fail(
+                        new ApiError.Validation(
+                                "The replica in %s was restored from an old copy, and can change no other. Delete it, and add it again"
+                                        .formatted(fromRegion)));
+            } else if (intent.isPresent()
                     && (caller.orElseThrow().own().status().isLeaving()
                             || !intent.get().digest().equals(LinkCodec.digestOf(call)))) {
                 context.fail(ReplicaRules.changing(table).error());

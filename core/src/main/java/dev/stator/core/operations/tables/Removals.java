@@ -30,18 +30,28 @@ final class Removals {
                         removalOf(peer, global, nowMillis)
                                 .withRoundBeganMillis(lost.roundBeganMillis())
                                 .withArrivedUpToMillis(lost.arrivedUpToMillis()));
-        if (global.peers().size() == 1 && global.own().status() == GlobalTable.Status.DELETING) {
-            noted =
-                    ReplicaChanges.withStatus(noted, global.own().id(), GlobalTable.Status.ACTIVE)
-                            .withStatus(TableStatus.UPDATING);
-        }
-        return ReplicaChanges.removed(noted, peer.id());
+        return ReplicaChanges.removed(
+                global.peers().size() == 1 ? undeleted(noted) : noted, peer.id());
     }
 
+    private static TableDescriptor undeleted(TableDescriptor table) {
+        Replica own = globalOf(table).own();
+        return own.status() == GlobalTable.Status.DELETING
+                ? ReplicaChanges.withStatus(table, own.id(), GlobalTable.Status.ACTIVE)
+                        .withStatus(TableStatus.UPDATING)
+                : table;
+    }
+
+    /**
+     * A removed replica that was being deleted stays, since it may have writes that no other has.
+     */
     static TableDescriptor followed(
             TableDescriptor table, ReplicaChange.FollowRemoval removal, long nowMillis) {
         GlobalTable global = table.settings().global();
-        TableDescriptor noted = table;
+        TableDescriptor noted =
+                global != null && removal.replicaId().equals(global.own().id())
+                        ? undeleted(table)
+                        : table;
         for (Replica peer : global == null ? List.<Replica>of() : global.peers()) {
             if (removal.replicaId().equals(peer.id())
                     || removal.replicaId().equals(ReplicaChanges.idOf(table))) {

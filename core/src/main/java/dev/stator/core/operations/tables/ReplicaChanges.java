@@ -125,10 +125,14 @@ public final class ReplicaChanges {
 
     private static TableDescriptor intending(TableDescriptor table, ReplicaChange.Intend intend) {
         GlobalTable global = globalOf(table);
-        if (global.own().status().isLeaving()) {
+        boolean isLeaving = global.own().status().isLeaving();
+        if (isLeaving != intend.digest().equals(GlobalTable.Intent.LEAVING)) {
             throw ReplicaRules.changing(table);
         }
-        long number = Math.max(intend.number(), intentNumberOf(global) + 1);
+        long number =
+                isLeaving
+                        ? intentNumberOf(global)
+                        : Math.max(intend.number(), intentNumberOf(global) + 1);
         return with(table, global.withIntent(new GlobalTable.Intent(number, intend.digest())));
     }
 
