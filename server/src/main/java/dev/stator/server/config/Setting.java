@@ -9,13 +9,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -477,13 +474,13 @@ public final class Setting<T> {
                             "Run a cluster for each of these regions, 5 at most, to test global tables. They share the port and the memory, and a request goes to the region for which it is signed. Each has the folder region-NAME in the data directory, and its metrics have the label 'region'. A seed goes into the first one.")
                     .orElse(List.of(), "all regions share their tables");
 
-    private final Declaration<?> declared;
+    private final SettingDeclaration<?> declared;
     private final Parser<T> parser;
     private final @Nullable T defaultValue;
     private final String defaultText;
 
-    private Setting(
-            Declaration<?> declared,
+    Setting(
+            SettingDeclaration<?> declared,
             Parser<T> parser,
             @Nullable T defaultValue,
             String defaultText) {
@@ -493,9 +490,14 @@ public final class Setting<T> {
         this.defaultText = defaultText;
     }
 
+    static <V> Setting<V> declare(Setting<V> setting) {
+        ALL.add(setting);
+        return setting;
+    }
+
     /** Returns the settings of a command, in the order of their declarations. */
     public static List<Setting<?>> of(Command command) {
-        return ALL.stream().filter(setting -> setting.declared.commands.contains(command)).toList();
+        return ALL.stream().filter(setting -> setting.declared.isOf(command)).toList();
     }
 
     /** Returns the keys that the file of a command may have at its top level. */
@@ -505,12 +507,12 @@ public final class Setting<T> {
 
     /** Returns the key of the configuration file; empty if it has none. */
     public String key() {
-        return declared.key;
+        return declared.key();
     }
 
     /** Returns the flag, with its dashes; empty if it has none. */
     public String flag() {
-        return declared.flag;
+        return declared.flag();
     }
 
     /** Returns what stands for the flag's value in the help. */
@@ -524,7 +526,7 @@ public final class Setting<T> {
     }
 
     public String help() {
-        return declared.help;
+        return declared.help();
     }
 
     /** Returns the default as the help names it; empty if nothing takes the setting's place. */
@@ -538,7 +540,7 @@ public final class Setting<T> {
 
     /** Returns whether the help and the manual leave it out. */
     public boolean isHidden() {
-        return declared.isHidden;
+        return declared.isHidden();
     }
 
     public boolean isSwitch() {
@@ -563,22 +565,22 @@ public final class Setting<T> {
         return Objects.requireNonNull(defaultValue, "a required setting is not given");
     }
 
-    private static <T> Declaration<T> key(String key, Parser<T> parser) {
-        return new Declaration<>(key, parser);
+    private static <T> SettingDeclaration<T> key(String key, Parser<T> parser) {
+        return new SettingDeclaration<>(key, parser);
     }
 
-    private static <T> Declaration<T> flag(String flag, Parser<T> parser) {
+    private static <T> SettingDeclaration<T> flag(String flag, Parser<T> parser) {
         return key("", parser).flag(flag);
     }
 
-    private static Declaration<Path> config(Command command) {
+    private static SettingDeclaration<Path> config(Command command) {
         return flag("--config", Parsers.path("FILE"))
                 .only(command)
                 .notSecret()
                 .help("Read the configuration from this YAML file, of at most 1 MiB.");
     }
 
-    private static Declaration<Level> logLevel(Command command) {
+    private static SettingDeclaration<Level> logLevel(Command command) {
         return flag("--log-level", Parser.text("LEVEL", Parsers::level))
                 .only(command)
                 .notSecret()
@@ -627,91 +629,5 @@ public final class Setting<T> {
             case BucketStore.Server(var endpoint) ->
                     endpoint.map(CallTarget::serverOf).orElse("s3://");
         };
-    }
-
-    /** Collects the parts of a setting. The default comes last, and completes it. */
-    private static final class Declaration<T> {
-        private final String key;
-        private final Parser<T> parser;
-        private String flag = "";
-        private String help = "";
-        private Set<Command> commands = EnumSet.allOf(Command.class);
-        private boolean isHidden;
-        private @Nullable Function<T, String> shown;
-
-        Declaration(String key, Parser<T> parser) {
-            this.key = key;
-            this.parser = parser;
-        }
-
-        Declaration<T> flag(String name) {
-            flag = name;
-            return this;
-        }
-
-        Declaration<T> only(Command command) {
-            commands = EnumSet.of(command);
-            return this;
-        }
-
-        Declaration<T> hidden() {
-            isHidden = true;
-            return this;
-        }
-
-        /** A bug report has the value. */
-        Declaration<T> notSecret() {
-            return shownAs(String::valueOf);
-        }
-
-        /** A bug report says only that it is set. */
-        Declaration<T> secret() {
-            return shownAs(_ -> LEFT_OUT);
-        }
-
-        /** A bug report has these parts of the value, and no others. */
-        Declaration<T> shownAs(Function<T, String> parts) {
-            shown = parts;
-            return this;
-        }
-
-        @SuppressWarnings("unchecked") // Only this declaration's parser has made the value.
-        String show(Object value) {
-            return Objects.requireNonNull(shown).apply((T) value);
-        }
-
-        Declaration<T> help(String text) {
-            help = text;
-            return this;
-        }
-
-        /** Takes the default as a flag would give it. */
-        Setting<T> orElse(String text) {
-            return orElse(parser.ofFlag().apply(text), text);
-        }
-
-        Setting<T> orElse(T value, String text) {
-            return add(new Setting<>(this, parser, value, text));
-        }
-
-        Setting<Optional<T>> optional() {
-            return optional("");
-        }
-
-        /** Takes the words for what holds without the setting. */
-        Setting<Optional<T>> optional(String text) {
-            return add(new Setting<>(this, parser.optional(), Optional.empty(), text));
-        }
-
-        Setting<T> required() {
-            return add(new Setting<>(this, parser, null, ""));
-        }
-
-        private <V> Setting<V> add(Setting<V> setting) {
-            Objects.requireNonNull(
-                    shown, () -> key + " " + flag + " does not say whether it is secret");
-            ALL.add(setting);
-            return setting;
-        }
     }
 }
