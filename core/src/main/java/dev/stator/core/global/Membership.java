@@ -103,7 +103,10 @@ public final class Membership {
                 global.peers().stream()
                         .filter(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)
                         .findFirst();
-        if (global.own().status().isLeaving() && (remover.isEmpty() || !mustMarkHandover(table))) {
+        boolean wasRemoved =
+                remover.isPresent()
+                        || changes.stream().anyMatch(ReplicaChange.FollowRemoval.class::isInstance);
+        if (global.own().status().isLeaving() && !(wasRemoved && mustMarkHandover(table))) {
             if (table.status() == TableStatus.ACTIVE && leave(table, own, told)) {
                 changes.addFirst(end);
             }
@@ -181,7 +184,9 @@ public final class Membership {
                 // A replica that leaves by itself says so first, so an operator has removed this
                 // one.
                 boolean isExpected =
-                        peer.status().isLeaving() || globalOf(table).own().status().isLeaving();
+                        peer.status().isLeaving()
+                                || (globalOf(table).own().status().isLeaving()
+                                        && !mustMarkHandover(table));
                 changes.add(
                         isExpected
                                 ? new ReplicaChange.Remove(peer.id())
@@ -191,7 +196,9 @@ public final class Membership {
                     .ifPresent(theirs -> {
                         changes.add(new ReplicaChange.Learn(theirs));
                         mark(peer, theirs).ifPresent(marks::add);
-                        sources.add(theirs);
+                        if (!globalOf(theirs).isRefusedBy(globalOf(table))) {
+                            sources.add(theirs);
+                        }
                     });
         }
         changes.addAll(marks);

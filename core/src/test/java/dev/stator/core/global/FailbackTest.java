@@ -109,7 +109,25 @@ class FailbackTest {
     }
 
     @Test
-    void aRefusedReplicaChangesNoOther() {
+    void aLateViewOfARemovalDoesNotBringBackAReplicaThatHasHandedOver() {
+        createIn(regions, "a", "b");
+        b.isStalled = true;
+        a.run(replica(DELETE, "b"));
+        regions.settle();
+        String id = b.global().own().id();
+        b.run(
+                new ChangeReplicasRequest(
+                        TABLE, id, new ReplicaChange.Intend(0, GlobalTable.Intent.LEAVING)));
+        b.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.FollowRemoval(id, "a")));
+        regions.settle();
+
+        assertThat(b.find()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.GLOBAL_TABLES, FeatureLevel.FAILBACK})
+    void aRefusedReplicaChangesNoOther(int levelOfSoundOne) {
+        a.featureLevel = levelOfSoundOne;
         createIn(regions, "a", "b");
         a.run(new ChangeReplicasRequest(TABLE, a.global().own().id(), new ReplicaChange.Round(2)));
         regions.settle();

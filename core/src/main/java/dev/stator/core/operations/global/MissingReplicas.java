@@ -9,6 +9,7 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
@@ -126,7 +127,9 @@ public final class MissingReplicas {
                         });
     }
 
-    /** A report stays while its region is silent. */
+    /**
+     * A report stays while its region is silent, unless a new replica has replaced the lost one.
+     */
     private static void check(
             OperationContext context, Item report, Consumer<LostReplica> found, Runnable done) {
         LostReplica lost =
@@ -153,7 +156,16 @@ public final class MissingReplicas {
                     lost.region(),
                     target,
                     description -> (lists(description, target) ? stays : ends).run(),
-                    _ -> stays.run());
+                    _ ->
+                            ControlPlane.call(
+                                    context,
+                                    new AdminRequest.DescribeTable(lost.account(), lost.table()),
+                                    table ->
+                                            (table.settings().former().ids().contains(key.sort())
+                                                            ? ends
+                                                            : stays)
+                                                    .run(),
+                                    _ -> stays.run()));
         } else {
             ends.run();
         }

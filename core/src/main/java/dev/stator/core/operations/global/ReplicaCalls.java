@@ -105,7 +105,20 @@ final class ReplicaCalls {
         ProgressStore.readWasHere(
                 context,
                 target.toReplicaId(),
-                wasHere -> answer(wasHere ? new PeerAnswer.Left() : new PeerAnswer.Missing()));
+                wasHere -> {
+                    if (!wasHere) {
+                        answer(new PeerAnswer.Missing());
+                        return;
+                    }
+                    // It may have been created since the first look.
+                    lookUp(
+                            table ->
+                                    answer(
+                                            ReplicaChanges.idOf(table).equals(target.toReplicaId())
+                                                    ? new PeerAnswer.Missing()
+                                                    : new PeerAnswer.Left()),
+                            () -> answer(new PeerAnswer.Left()));
+                });
     }
 
     /** Returns whether a region's descriptor has the caller's replica and the called one. */
@@ -158,10 +171,7 @@ final class ReplicaCalls {
         confirm(caller -> {
             Optional<GlobalTable.Intent> intent = caller.map(GlobalTable::intent);
             if (caller.filter(it -> it.isRefusedBy(globalOf(table))).isPresent()) {
-                context.fail(
-                        new ApiError.Validation(
-                                "The replica in %s was restored from an old copy, and can change no other. Delete it, and add it again"
-                                        .formatted(fromRegion)));
+                context.fail(ReplicaRules.refused(fromRegion).error());
             } else if (intent.isPresent()
                     && (caller.orElseThrow().own().status().isLeaving()
                             || !intent.get().digest().equals(LinkCodec.digestOf(call)))) {

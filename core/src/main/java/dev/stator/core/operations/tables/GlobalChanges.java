@@ -354,10 +354,14 @@ public final class GlobalChanges {
         PeerAnswer.Description description = told.get(replica.region());
         if (description instanceof PeerAnswer.Replica described) {
             ReplicaDecisions.checkQuiet(table);
+            GlobalTable theirs = globalOf(SharedTables.checked(described.table()));
+            if (globalOf(table).isRefusedBy(theirs)) {
+                throw ReplicaRules.refused(context.region());
+            }
             PeerCall.Target target = target(table, replica);
             ask(
                     replica,
-                    globalOf(SharedTables.checked(described.table())).intent() == null
+                    theirs.intent() == null
                             ? new PeerCall.DeleteReplica(target)
                             : new PeerCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
                     _ -> note(new ReplicaChange.Mark(replica.id(), GlobalTable.Status.DELETING)));

@@ -48,10 +48,15 @@ final class Removals {
     static TableDescriptor followed(
             TableDescriptor table, ReplicaChange.FollowRemoval removal, long nowMillis) {
         GlobalTable global = table.settings().global();
-        TableDescriptor noted =
-                global != null && removal.replicaId().equals(global.own().id())
-                        ? undeleted(table)
-                        : table;
+        if (global != null && global.hasHandedOver()) {
+            return ReplicaChanges.removed(table, removal.replicaId());
+        }
+        boolean ends =
+                global != null
+                        && global.replicaWith(removal.replicaId())
+                                .filter(it -> it.equals(global.own()) || global.peers().size() == 1)
+                                .isPresent();
+        TableDescriptor noted = ends ? undeleted(table) : table;
         for (Replica peer : global == null ? List.<Replica>of() : global.peers()) {
             if (removal.replicaId().equals(peer.id())
                     || removal.replicaId().equals(ReplicaChanges.idOf(table))) {

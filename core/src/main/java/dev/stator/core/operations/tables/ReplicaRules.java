@@ -165,6 +165,12 @@ public final class ReplicaRules {
                         + cause.message());
     }
 
+    public static ApiException refused(String region) {
+        return ApiException.validation(
+                "The replica in %s was restored from an old copy, and can change no other. Delete it, and add it again"
+                        .formatted(region));
+    }
+
     public static ApiException changing(TableDescriptor table) {
         return ChangeAdmission.inUse(
                 "The replicas of the global table " + table.name() + " are being updated.");
