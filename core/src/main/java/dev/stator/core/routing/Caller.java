@@ -22,9 +22,17 @@ public record Caller(
      */
     public static final String INTERNAL_KEY = "/internal";
 
-    /** The connection that a request came by. */
-    public record Connection(String sourceIp, boolean isSecure) {
+    /**
+     * The connection that a request came by, or the client's connection to a trusted proxy.
+     *
+     * @param isOfClient false if the address is that of a trusted proxy which has named no client
+     */
+    public record Connection(String sourceIp, boolean isSecure, boolean isOfClient) {
         public static final Connection LOCAL = new Connection("127.0.0.1", true);
+
+        public Connection(String sourceIp, boolean isSecure) {
+            this(sourceIp, isSecure, true);
+        }
     }
 
     /** A caller within this process. */

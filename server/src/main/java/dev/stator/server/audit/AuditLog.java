@@ -3,6 +3,7 @@ package dev.stator.server.audit;
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Rights;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.launch.StartFailures;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,22 +65,37 @@ public final class AuditLog implements AutoCloseable {
     /** The changes that routers are running. */
     private final Set<AuditedCall> running = ConcurrentHashMap.newKeySet();
 
+    private final Optional<RightsFile> rightsFile;
+
+    /** The rights that the last records lead to; null before the first comparison. */
+    private @Nullable Rights rights;
+
+    /** Rights whose records are queued or written, and that are not yet in their file. */
+    private final AtomicReference<@Nullable Rights> unsavedRights = new AtomicReference<>();
+
     private final Semaphore work = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread writer = Thread.ofPlatform().daemon().name("audit").unstarted(this::run);
+
+    /** The log of a process that is the whole cluster. */
+    public AuditLog(Optional<Path> directory, Settings settings, ClientAccess access) {
+        this(directory, "", settings, access);
+    }
 
     /**
      * Touches no file.
      *
      * @param directory empty to record nothing
+     * @param node is part of the files' names
      */
-    public AuditLog(Optional<Path> directory, Settings settings, ClientAccess access) {
+    public AuditLog(Optional<Path> directory, String node, Settings settings, ClientAccess access) {
         this.access = access;
+        rightsFile = directory.map(RightsFile::new);
         long bytesMax = (long) settings.get(Setting.AUDIT_LOG_MIB) << 20;
         if (directory.isPresent() && settings.get(Setting.AUDIT_LOG)) {
             for (Series series : Series.values()) {
                 AuditFiles files =
-                        new AuditFiles(directory.get(), series, series.shareOf(bytesMax));
+                        new AuditFiles(directory.get(), node, series, series.shareOf(bytesMax));
                 queues.put(series, new Queue(files, series.shareOf(QUEUED_BYTES_MAX)));
             }
             for (String entry : settings.get(Setting.AUDIT_TABLES)) {
@@ -139,6 +156,29 @@ public final class AuditLog implements AutoCloseable {
         running.remove(call);
     }
 
+    /**
+     * Records how these rights differ from the last ones. The first call compares them with those
+     * of the previous run, and reads a file for that.
+     */
+    public synchronized void recordRights(Rights next) {
+        Queue queue = queues.get(Series.CHANGES);
+        if (queue == null) {
+            return;
+        }
+        RightsChanges changes =
+                new RightsChanges(rights == null ? rightsFile.orElseThrow().read() : rights, next);
+        if (!changes.isEmpty()) {
+            if (!queue.admits()) {
+                return; // The next record has these changes too.
+            }
+            changes.lines(rights == null ? "start" : "reload", access.regionName())
+                    .forEach(queue::add);
+            unsavedRights.set(next);
+            work.release();
+        }
+        rights = next;
+    }
+
     private void run() {
         try {
             do {
@@ -154,14 +194,31 @@ public final class AuditLog implements AutoCloseable {
 
     /** Returns false after a failure, and then wakes the writer for another attempt. */
     private boolean writeAll() {
+        Rights recorded = unsavedRights.get();
         boolean isWritten = true;
-        for (Queue queue : queues.values()) {
-            isWritten &= queue.write();
+        for (var each : queues.entrySet()) {
+            boolean isEmptied = each.getValue().write();
+            if (isEmptied && each.getKey() == Series.CHANGES && recorded != null) {
+                isWritten &= save(recorded, each.getValue());
+            }
+            isWritten &= isEmptied;
         }
         if (!isWritten) {
             work.release();
         }
         return isWritten;
+    }
+
+    /** It follows the records, so that a crash between the two repeats them and loses none. */
+    private boolean save(Rights recorded, Queue changes) {
+        try {
+            rightsFile.orElseThrow().write(recorded);
+            unsavedRights.compareAndSet(recorded, null);
+            changes.failureOfRights = null;
+        } catch (IOException e) {
+            changes.failureOfRights = StartFailures.describe(e);
+        }
+        return changes.failureOfRights == null;
     }
 
     public void addTo(Scrape all) {
@@ -209,6 +266,7 @@ public final class AuditLog implements AutoCloseable {
         private long dropped;
         private long droppedAtNanos;
         private volatile @Nullable String failure;
+        private volatile @Nullable String failureOfRights;
 
         Queue(AuditFiles files, long bytesMax) {
             this.files = files;
@@ -264,7 +322,8 @@ public final class AuditLog implements AutoCloseable {
         }
 
         synchronized Optional<String> trouble() {
-            String cause = failure;
+            String ofFiles = failure;
+            String cause = ofFiles == null ? failureOfRights : ofFiles;
             if (cause == null
                     && (dropped == 0 || System.nanoTime() - droppedAtNanos > DROP_ALARM_NANOS)) {
                 return Optional.empty();

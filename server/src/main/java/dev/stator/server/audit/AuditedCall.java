@@ -12,21 +12,21 @@ import dev.stator.interchange.json.Json;
 import dev.stator.model.admin.CapacityCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.ConditionKey;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Principal;
 import dev.stator.model.table.CanaryAccount;
-import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableName;
 import dev.stator.server.auth.CallerIdentity;
+import dev.stator.server.sts.StsForm;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * its client has gone. The first end counts, and any thread may bring it.
  */
 public final class AuditedCall {
-    private static final DateTimeFormatter TIME =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final Set<String> NAMES_OF_TABLES =
             Set.of("tableName", "sourceTableName", "targetTableName");
     private static final int LISTED_MAX = 100;
 
     /** CloudTrail's code for a denial. */
     private static final String DENIED = "AccessDenied";
+
+    private static final String MESSAGE_LEFT_OUT = "(may quote a value of the filter, left out)";
 
     /**
      * What the connection and the headers tell.
@@ -61,7 +61,7 @@ public final class AuditedCall {
 
     private final AuditLog log;
     private final Origin origin;
-    private final Map<String, KeySchema> schemas = new HashMap<>();
+    private final Map<String, TableDescriptor> tables = new HashMap<>();
     private final Set<String> resources = new LinkedHashSet<>();
     private final Set<Json> denials = new LinkedHashSet<>();
     private final Fields results = new Fields();
@@ -75,6 +75,9 @@ public final class AuditedCall {
 
     /** Only of a change. */
     private @Nullable ApiResponse answer;
+
+    /** Whether a request to the control plane has values of items. */
+    private boolean hasValues;
 
     private boolean writes;
     private boolean mayChange;
@@ -119,18 +122,35 @@ public final class AuditedCall {
 
     /** Takes the JSON of a request to the control plane, and the members of its route. */
     public synchronized void sends(byte[] body, int offset, int length, List<Json.Member> ofRoute) {
-        ControlMembers.copy(body, offset, length, parameters);
+        hasValues = ControlMembers.copy(body, offset, length, parameters);
         ofRoute.forEach(member -> ControlMembers.copy(member, parameters));
     }
 
-    /** Takes a member of a request that has no JSON. It must hold no secret. */
-    public synchronized void parameter(String name, String text) {
-        parameters.put(name, text);
+    /** Takes the request to assume a role. */
+    public synchronized void asks(StsForm.Assumption asked) {
+        parameters
+                .put("roleArn", asked.roleArn())
+                .put("roleSessionName", asked.sessionName())
+                .put("policy", asked.policy());
+        List<Json> tags = new ArrayList<>();
+        asked.tags()
+                .forEach((key, value) -> {
+                    parameters.put("tag:" + key, value);
+                    tags.add(new Fields().put("key", key).put("value", Fields.text(value)).json());
+                });
+        parameters.put("tags", tags);
+        asked.durationSeconds()
+                .ifPresent(it -> parameters.put("durationSeconds", new Json.Raw(it.toString())));
     }
 
-    /** Takes a member of the answer to such a request. It must hold no secret. */
-    public synchronized void result(String name, String text) {
-        results.put(name, text);
+    /** Takes the facts of an answer of STS. They must hold no secret. */
+    public synchronized void results(Map<String, String> facts) {
+        facts.forEach(results::put);
+        results.put(
+                "credentials",
+                new Fields()
+                        .put("accessKeyId", facts.get("accessKeyId"))
+                        .put("expiration", facts.get("expiration")));
     }
 
     /** A router is about to run this request to the control plane. */
@@ -163,7 +183,7 @@ public final class AuditedCall {
         dataRequest = request;
         addResource(table);
         if (found != null) {
-            schemas.put(table, found.key());
+            tables.put(table, found);
         }
     }
 
@@ -230,6 +250,7 @@ public final class AuditedCall {
             case ApiError.Validation _, ApiError.Serialization _
                     when !service().equals("dynamodb") ->
                     null;
+            case ApiError.Validation _, ApiError.Serialization _ when hasValues -> MESSAGE_LEFT_OUT;
             default -> isRefusal(error) || !isOfData() ? error.message() : null;
         };
     }
@@ -307,7 +328,7 @@ public final class AuditedCall {
             ControlMembers.copyCreated(answer, results);
         }
         if (dataRequest != null) {
-            parameters = new DataMembers(this::recordsDataOf, schemas).of(dataRequest);
+            parameters = new DataMembers(this::recordsDataOf, tables).of(dataRequest);
         }
         for (Json.Member member : parameters.members()) {
             if (NAMES_OF_TABLES.contains(member.name()) || member.name().endsWith("Arn")) {
@@ -316,9 +337,9 @@ public final class AuditedCall {
         }
         ThreadLocalRandom random = ThreadLocalRandom.current();
         return new Fields()
-                .put("eventVersion", "1.08")
+                .put("eventVersion", Fields.EVENT_VERSION)
                 .put("userIdentity", identity())
-                .put("eventTime", TIME.format(Instant.now()))
+                .put("eventTime", Instant.now())
                 .put(
                         "eventSource",
                         service().equals("stator") ? "stator" : service() + ".amazonaws.com")
@@ -338,14 +359,24 @@ public final class AuditedCall {
                 .put("readOnly", !writes)
                 .put(
                         "resources",
-                        resources.stream()
-                                .limit(LISTED_MAX)
-                                .map(arn -> new Fields().put("ARN", arn).json())
-                                .toList())
+                        resources.stream().limit(LISTED_MAX).map(ResourceMembers::of).toList())
                 .put("eventType", "AwsApiCall")
+                .put("apiVersion", apiVersion())
                 .put("managementEvent", !isOfData())
                 .put("recipientAccountId", caller == null ? null : caller.accountId())
                 .put("eventCategory", isOfData() ? "Data" : "Management");
+    }
+
+    /** CloudTrail appends Lambda's version to the name of the event. */
+    private @Nullable String apiVersion() {
+        return switch (operation == null ? "" : service()) {
+            case "dynamodb" -> "2012-08-10";
+            case "lambda" ->
+                    Objects.requireNonNull(operation).wireName().startsWith("Lambda")
+                            ? "20170331"
+                            : "20150331";
+            default -> null;
+        };
     }
 
     private Fields identity() {
@@ -377,7 +408,15 @@ public final class AuditedCall {
                 new Fields()
                         .put("type", "Role")
                         .put("arn", principal.iamArn())
-                        .put("userName", principal.name());
+                        .put("userName", principal.name())
+                        .put("principalId", principal.name())
+                        .put("accountId", principal.accountId());
+        Fields attributes =
+                new Fields()
+                        .put(
+                                "creationDate",
+                                session.claims().get(ConditionKey.TOKEN_ISSUE_TIME.iamName()))
+                        .put("mfaAuthenticated", "false");
         Fields claims = new Fields();
         new TreeMap<>(session.claims())
                 .forEach((key, value) -> claims.put(key, key.startsWith("aws:") ? null : value));
@@ -385,6 +424,7 @@ public final class AuditedCall {
                 "sessionContext",
                 new Fields()
                         .put("sessionIssuer", issuer)
-                        .put("webIdFederationData", new Fields().put("attributes", claims)));
+                        .put("webIdFederationData", new Fields().put("attributes", claims))
+                        .put("attributes", attributes));
     }
 }

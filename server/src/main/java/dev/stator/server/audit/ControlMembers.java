@@ -46,6 +46,10 @@ final class ControlMembers {
                     """
                             .split("\\s+"));
 
+    /** The members that hold values of items. They are copied from no depth. */
+    private static final Set<String> OF_VALUES =
+            Set.of("FilterSpecification", "FilterCriteria", "ExpressionAttributeValues");
+
     /** What names the resource that a change has created. */
     private static final Set<String> CREATED =
             Set.of(
@@ -69,8 +73,13 @@ final class ControlMembers {
 
     private ControlMembers() {}
 
-    /** Builds no value that is not copied, so a huge body takes no memory here. */
-    static void copy(byte[] body, int offset, int length, Fields into) {
+    /**
+     * Builds no value that is not copied, so a huge body takes no memory here.
+     *
+     * @return whether the request has values of items, which an error may quote
+     */
+    static boolean copy(byte[] body, int offset, int length, Fields into) {
+        boolean hasValues = false;
         Map<String, String> texts = new LinkedHashMap<>();
         int bytesMax = length > BODY_BYTES_MAX ? SHORT_BYTES_MAX : length;
         try (JsonParser parser = JSON.parser(body, offset, length)) {
@@ -79,6 +88,7 @@ final class ControlMembers {
             while (token == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL; // It counts as absent.
+                hasValues |= OF_VALUES.contains(name) && !isNull;
                 int from = offset + (int) parser.currentTokenLocation().getByteOffset();
                 parser.skipChildren();
                 token = parser.nextToken();
@@ -98,6 +108,7 @@ final class ControlMembers {
         } catch (JacksonException _) {
             // The request is refused as malformed, and its record says so.
         }
+        return hasValues;
     }
 
     private static Json parse(String text) {
@@ -130,6 +141,7 @@ final class ControlMembers {
             case Json.Obj(List<Json.Member> members) ->
                     new Json.Obj(
                             members.stream()
+                                    .filter(each -> keepsNames || !OF_VALUES.contains(each.name()))
                                     .map(each ->
                                             new Json.Member(
                                                     Fields.wellFormed(

@@ -9,6 +9,8 @@ import dev.stator.core.operations.api.TransactWriteItem;
 import dev.stator.core.operations.api.TransactedChange;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteRequest;
+import dev.stator.core.operations.expressions.LegacyForms;
+import dev.stator.core.operations.expressions.Placeholders;
 import dev.stator.core.operations.items.BatchGetItemRequest;
 import dev.stator.core.operations.items.BatchWriteItemRequest;
 import dev.stator.core.operations.items.DeleteItemRequest;
@@ -25,20 +27,19 @@ import dev.stator.core.operations.streams.GetShardIteratorRequest;
 import dev.stator.core.operations.transactions.TransactGetItemsRequest;
 import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.interchange.json.Json;
-import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.expression.ExpressionContext;
+import dev.stator.model.expression.ExpressionParser;
+import dev.stator.model.partiql.BoundStatement;
 import dev.stator.model.partiql.Statement;
-import dev.stator.model.table.KeyAttribute;
-import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.TableDescriptor;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the keys and expressions of a data call, and no other values. A batch or transaction has
@@ -54,16 +55,16 @@ public final class DataMembers {
     private static final int NAMES_LENGTH_MAX = 4_096;
 
     private final Predicate<String> isRecorded;
-    private final Map<String, KeySchema> schemas;
+    private final Map<String, TableDescriptor> tables;
     private final List<Json> entries = new ArrayList<>();
     private int length;
 
     /**
-     * @param schemas of the tables that were found. An item of another table shows no key
+     * @param tables those that were found. An item of another table shows no key
      */
-    DataMembers(Predicate<String> isRecorded, Map<String, KeySchema> schemas) {
+    DataMembers(Predicate<String> isRecorded, Map<String, TableDescriptor> tables) {
         this.isRecorded = isRecorded;
-        this.schemas = schemas;
+        this.tables = tables;
     }
 
     /** Returns the table of a name, or of the ARN of a table or of a part of it. */
@@ -96,11 +97,7 @@ public final class DataMembers {
                                     update.condition(),
                                     update.expressionAttributes())
                             .put("updateExpression", update.update().expression().orElse(null));
-            case QueryRequest query ->
-                    range(query.tableName(), query.read())
-                            .put(
-                                    "keyConditionExpression",
-                                    query.keyCondition().expression().orElse(null));
+            case QueryRequest query -> query(query);
             case ScanRequest scan -> range(scan.tableName(), scan.read());
             case SearchVectorsRequest search ->
                     read(
@@ -205,27 +202,30 @@ public final class DataMembers {
         };
     }
 
-    /** Only the schema tells a key from an item that a client has sent as one. */
-    private Fields keyed(String table, Item item) {
-        Fields key = new Fields();
-        KeySchema schema = schemas.get(tableIn(table));
-        if (schema != null) {
-            Stream.of(schema.partitionKey(), schema.sortKey())
-                    .flatMap(Stream::ofNullable)
-                    .map(KeyAttribute::name)
-                    .forEach(name -> key.put(name, textOf(item.get(name))));
-        }
-        return new Fields().put("tableName", table).put("key", key);
+    private KeyMembers keysOf(String table, Optional<String> index) {
+        return new KeyMembers(tables.get(tableIn(table)), index);
     }
 
-    private static @Nullable String textOf(@Nullable AttributeValue value) {
-        return switch (value) {
-            case AttributeValue.S(String text) -> text;
-            case AttributeValue.N(var number) -> number.toString();
-            case AttributeValue.B(var bytes) ->
-                    Base64.getEncoder().encodeToString(bytes.unsafeArray());
-            case null, default -> null;
-        };
+    private Fields keyed(String table, Item item) {
+        return keysOf(table, Optional.empty()).of(item).addTo(new Fields().put("tableName", table));
+    }
+
+    private Fields query(QueryRequest query) {
+        Optional<String> expression = query.keyCondition().expression();
+        Fields entry =
+                range(query.tableName(), query.read())
+                        .put("keyConditionExpression", expression.orElse(null));
+        try {
+            ExpressionContext placeholders = Placeholders.of(query.read().expressionAttributes());
+            expression
+                    .map(text -> ExpressionParser.parseKeyCondition(text, placeholders))
+                    .or(() -> LegacyForms.keyCondition(query.keyCondition()))
+                    .map(keysOf(query.tableName(), query.read().indexName())::of)
+                    .ifPresent(keys -> keys.addTo(entry));
+        } catch (ApiException _) {
+            // The request is refused for the same reason.
+        }
+        return entry;
     }
 
     private static Fields range(String table, RangeRead read) {
@@ -263,13 +263,21 @@ public final class DataMembers {
         return entry.put("expressionAttributeNames", names);
     }
 
-    private static Fields statement(StatementText text) {
+    private Fields statement(StatementText text) {
+        Fields entry = new Fields();
         try {
-            return new Fields()
-                    .put("tableName", Statement.parse(text.statement()).source().table())
+            Statement statement = Statement.parse(text.statement());
+            Statement.Source source = statement.source();
+            entry.put("tableName", source.table())
                     .put("statement", Statement.withoutValues(text.statement()));
+            if (text.badParameter().isEmpty()) {
+                keysOf(source.table(), source.index())
+                        .of(BoundStatement.bind(statement, text.parameters()))
+                        .addTo(entry);
+            }
         } catch (ApiException _) {
-            return new Fields();
+            // The statement is refused for the same reason.
         }
+        return entry;
     }
 }

@@ -2,9 +2,13 @@ package dev.stator.server.audit;
 
 import dev.stator.interchange.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * A JSON object of a record. The last value of a name counts, and null or empty ones are left out.
  */
 final class Fields {
+    static final String EVENT_VERSION = "1.08";
+
     private static final int TEXT_LENGTH_MAX = 4_096;
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private final Map<String, Json> members = new LinkedHashMap<>();
 
@@ -36,6 +44,10 @@ final class Fields {
 
     Fields put(String name, @Nullable String text) {
         return text == null || text.isEmpty() ? this : put(name, text(text));
+    }
+
+    Fields put(String name, Instant time) {
+        return put(name, TIME.format(time));
     }
 
     Fields put(String name, boolean value) {

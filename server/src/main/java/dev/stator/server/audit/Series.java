@@ -7,7 +7,7 @@ import dev.stator.server.metrics.Scrape;
  * displaces only records of its own kind.
  */
 enum Series {
-    /** Calls that have changed the control plane, or may have. */
+    /** Calls that have changed the control plane, or may have, and changes of rights. */
     CHANGES(2),
     /** The roles that were assumed. */
     SESSIONS(1),

@@ -23,7 +23,8 @@ public record ClientAccess(
         Optional<TlsFiles> tls,
         boolean console,
         WebOrigins origins,
-        HostNames hosts) {
+        HostNames hosts,
+        TrustedProxies proxies) {
     public static final String DEFAULT_REGION = "us-east-1";
 
     private static final int REGION_LENGTH_MAX = 40;
@@ -49,7 +50,8 @@ public record ClientAccess(
                 tls,
                 true,
                 WebOrigins.ANY,
-                HostNames.NONE);
+                HostNames.NONE,
+                TrustedProxies.NONE);
     }
 
     /** Reads the file of credentials, if the settings name one. */
@@ -69,7 +71,8 @@ public record ClientAccess(
                 settings.get(Setting.TLS),
                 settings.get(Setting.CONSOLE),
                 settings.get(Setting.ALLOWED_ORIGINS),
-                settings.get(Setting.ALLOWED_HOSTS));
+                settings.get(Setting.ALLOWED_HOSTS),
+                settings.get(Setting.TRUSTED_PROXIES));
     }
 
     /** Returns the access keys to begin with; empty to accept any. */
@@ -79,11 +82,11 @@ public record ClientAccess(
 
     public ClientAccess inRegion(String name) {
         return new ClientAccess(
-                identities, source, Optional.of(name), tls, console, origins, hosts);
+                identities, source, Optional.of(name), tls, console, origins, hosts, proxies);
     }
 
     public ClientAccess withoutConsole() {
-        return new ClientAccess(identities, source, region, tls, false, origins, hosts);
+        return new ClientAccess(identities, source, region, tls, false, origins, hosts, proxies);
     }
 
     /**

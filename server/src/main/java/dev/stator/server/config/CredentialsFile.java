@@ -149,7 +149,8 @@ public final class CredentialsFile {
                 RolesReader.read(top, reader),
                 mode,
                 reader.warnings(),
-                reader.fingerprint(top, TOP_KEYS));
+                reader.fingerprint(top, TOP_KEYS),
+                Rights.of(top, TOP_KEYS, reader));
     }
 
     private static List<Credential> credentials(ConfigSection top, PrincipalReader reader) {

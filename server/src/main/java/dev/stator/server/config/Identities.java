@@ -16,7 +16,12 @@ import java.util.stream.Stream;
  *     secrets, so guesses could be tested against it: it is never shown
  */
 public record Identities(
-        List<Credential> keys, Roles roles, PolicyMode mode, List<String> warnings, String digest) {
+        List<Credential> keys,
+        Roles roles,
+        PolicyMode mode,
+        List<String> warnings,
+        String digest,
+        Rights rights) {
     private static final int WARNINGS_NAMED_MAX = 20;
 
     public Identities {
@@ -61,7 +66,7 @@ public record Identities(
     }
 
     static Identities anyKey(PolicyMode mode) {
-        return new Identities(List.of(), Roles.NONE, mode, List.of(), "");
+        return new Identities(List.of(), Roles.NONE, mode, List.of(), "", Rights.ofAnyKey(mode));
     }
 
     @Override

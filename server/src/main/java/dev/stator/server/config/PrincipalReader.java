@@ -183,6 +183,11 @@ final class PrincipalReader {
         return text;
     }
 
+    /** Returns the SHA-256 of the file of that name, if one has been read. */
+    Optional<String> digestOfFile(String name) {
+        return Optional.ofNullable(digests.get(name));
+    }
+
     /**
      * Returns a digest of some keys of an entry, in which order does not count. A file that has
      * been read counts by its content, and a variable by its value.

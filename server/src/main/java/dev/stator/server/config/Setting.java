@@ -241,6 +241,12 @@ public final class Setting<T> {
                     .orElse(
                             HostNames.NONE,
                             "local names on a loopback address without credentials, otherwise every name");
+    public static final Setting<TrustedProxies> TRUSTED_PROXIES =
+            key("trustedProxies", Parser.words("ADDRESSES", TrustedProxies::parse))
+                    .notSecret()
+                    .help(
+                            "Take the client's address and scheme from X-Forwarded-For and X-Forwarded-Proto in requests from these proxies: up to 100 IP addresses and ranges such as 10.0.1.0/24.")
+                    .orElse(TrustedProxies.NONE, "none");
     public static final Setting<Boolean> CONSOLE =
             key("console", Parsers.SWITCH).notSecret().help("Serve the console.").orElse("true");
 

@@ -9,6 +9,7 @@ import dev.stator.server.config.Credential;
 import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.Identities;
+import dev.stator.server.config.Rights;
 import dev.stator.server.sts.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +34,17 @@ public final class AccessKeys implements CredentialStore {
 
     private volatile List<Condition> conditions = List.of();
 
+    private volatile Consumer<Rights> audit = _ -> {};
+
     AccessKeys(Identities first) {
         inForce = index(first);
         first.remarks().forEach(LOG::warn);
+    }
+
+    /** Tells the rights in force now, and after each reload that changes them. */
+    void tell(Consumer<Rights> recorder) {
+        audit = recorder;
+        recorder.accept(identities().rights());
     }
 
     /** Returns a watch that is not started yet. The files may have changed since the start. */
@@ -56,6 +66,7 @@ public final class AccessKeys implements CredentialStore {
                 next.remarks().forEach(LOG::warn);
                 next.keys().forEach(this::warnIfUnrestricted);
                 inForce = index(next);
+                audit.accept(next.rights());
             }
             conditions = List.of();
         } catch (ConfigException refused) {

@@ -81,6 +81,7 @@ public final class ClientListener implements AutoCloseable {
         List<FileWatch> watches = new ArrayList<>();
         AccessKeys keys = new AccessKeys(access.identities());
         access.source().map(keys::watch).ifPresent(watches::add);
+        keys.tell(served.audit::recordRights);
         SigV4Verifier ofClients = verifier(access, keys);
         SigV4Verifier verifier = served.canaryKey.map(ofClients::with).orElse(ofClients);
         Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, watches));
@@ -97,6 +98,7 @@ public final class ClientListener implements AutoCloseable {
                         HttpServerConfig.Timeouts.DEFAULT,
                         console(access, regions),
                         new BrowserAccess(access.origins(), access.hostsAt(endpoint)),
+                        access.proxies(),
                         served.peers,
                         keys::sessions,
                         served.audit);

@@ -239,7 +239,7 @@ final class Exchange extends AuditedRequest {
     }
 
     Caller.Connection source() {
-        return connection.source();
+        return connection.client().of(head.headers());
     }
 
     /** Returns the sender of the connection's latest request. */

@@ -132,7 +132,8 @@ final class ExplainingCall extends ApiCall {
                 asked.sourceIp()
                         .map(ip -> InetAddress.ofLiteral(ip).getHostAddress())
                         .orElse(connection().sourceIp()),
-                asked.secureTransport().orElse(connection().isSecure()));
+                asked.secureTransport().orElse(connection().isSecure()),
+                asked.sourceIp().isPresent() || connection().isOfClient());
     }
 
     private Principal principal() {

@@ -4,7 +4,6 @@ import dev.stator.core.admission.RequestKind;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.audit.AuditLog;
@@ -24,10 +23,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -71,7 +68,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private final LoopContext loop;
     private final SocketChannel channel;
     private final Sender sender;
-    private final Caller.Connection source;
+    private final ClientAddress client;
     private @Nullable String acceptedHost;
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
@@ -122,7 +119,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         this.server = server;
         this.loop = loop;
         this.channel = channel;
-        source = sourceOf(channel.remoteAddress(), server.tls().isPresent());
+        client =
+                new ClientAddress(
+                        channel.remoteAddress(),
+                        server.tls().isPresent(),
+                        server.config().proxies());
         sender =
                 new Sender(
                         server.frontDoor()::accountOf,
@@ -132,15 +133,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
     }
 
-    /** A client that has left at once has no address. That of IPv6 loses its scope. */
-    private static Caller.Connection sourceOf(
-            @Nullable InetSocketAddress client, boolean isSecure) {
-        return new Caller.Connection(
-                client == null ? "" : NetUtil.toAddressString(client.getAddress()), isSecure);
-    }
-
-    Caller.Connection source() {
-        return source;
+    ClientAddress client() {
+        return client;
     }
 
     Sender sender() {

@@ -1,6 +1,7 @@
 package dev.stator.server.http;
 
 import dev.stator.server.audit.AuditLog;
+import dev.stator.server.config.TrustedProxies;
 import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.sts.Sessions;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public record HttpServerConfig(
         Timeouts timeouts,
         Optional<ConsoleSite> console,
         BrowserAccess browsers,
+        TrustedProxies proxies,
         List<PeerAccess> peers,
         Supplier<Sessions> sessions,
         AuditLog audit) {
@@ -46,6 +48,7 @@ public record HttpServerConfig(
                 timeouts,
                 Optional.empty(),
                 BrowserAccess.ANY,
+                TrustedProxies.NONE,
                 List.of(),
                 () -> Sessions.NONE,
                 AuditLog.OFF);

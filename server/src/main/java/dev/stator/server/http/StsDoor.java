@@ -82,7 +82,7 @@ final class StsDoor {
     Reply answer(Call call, String requestId) {
         try {
             TokenService.Answer answer = run(call);
-            answer.facts().forEach(call.audit::result);
+            call.audit.results(answer.facts());
             return new Reply(
                     HttpResponseStatus.OK,
                     RequestOutcome.SUCCESS,
@@ -126,10 +126,7 @@ final class StsDoor {
 
     private static StsForm.Assumption assumption(Call call) {
         StsForm.Assumption asked = call.form.assumption(call.operation);
-        call.audit.parameter("roleArn", asked.roleArn());
-        call.audit.parameter("roleSessionName", asked.sessionName());
-        call.audit.parameter("policy", asked.policy());
-        asked.tags().forEach((key, value) -> call.audit.parameter("tag:" + key, value));
+        call.audit.asks(asked);
         return asked;
     }
 }

@@ -395,7 +395,7 @@ final class NodeProcess implements RunningServer {
                                 Optional.of(canaryKey),
                                 link.map(RegionLinks::accesses).orElse(List.of()),
                                 List.of(),
-                                new AuditLog(Optional.of(audit), settings, access)),
+                                new AuditLog(Optional.of(audit), config.name(), settings, access)),
                         threads.http());
         parts.push(server);
         own.follow(server.keys());

@@ -31,7 +31,7 @@ public final class TokenService {
 
     private final Supplier<Sessions> inForce;
     private final PolicyWarnings warnings = new PolicyWarnings();
-    private final UnsignedRate rate = new UnsignedRate(System.nanoTime());
+    private final WebTokenLimits limits = new WebTokenLimits(System.nanoTime());
 
     /**
      * @param members of the answer, as XML. They may hold a secret
@@ -114,9 +114,14 @@ public final class TokenService {
 
     public Answer assumeRoleWithWebIdentity(
             String token, String sourceIp, Assumption asked, Instant now) {
-        if (!rate.admits(sourceIp, System.nanoTime())) {
-            throw new ApiException(new ApiError.Throttling("Rate exceeded"));
-        }
+        return limits.run(
+                sourceIp,
+                asked.roleArn() + token,
+                System.nanoTime(),
+                () -> assumeWith(token, asked, now));
+    }
+
+    private Answer assumeWith(String token, Assumption asked, Instant now) {
         Sessions sessions = inForce.get();
         WebTokens.Identity who = WebTokens.verify(token, sessions.roles().issuers());
         Roles.Issuer issuer = who.issuer();

@@ -123,14 +123,16 @@ class AuditLogTest {
         assertThat(records().lines("").getFirst().replace('"', '\''))
                 .contains(
                         "'arn':'arn:aws:iam::123456789012:role/app'",
+                        "'principalId':'app','accountId':'123456789012'}",
+                        "'creationDate':'2030'",
                         "'webIdFederationData':{'attributes':{'k8s.test:sub':'pod'}}");
     }
 
     @Test
     void aSeriesStaysWithinItsShareAndDeletesOnlyItsOwnOldestFiles() throws IOException {
-        new AuditFiles(directory(), Series.CHANGES, 8_000).append(List.of(line("change")));
+        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("change")));
         Files.writeString(directory().resolve("notes"), "of the operator");
-        AuditFiles files = new AuditFiles(directory(), Series.DENIALS, 8_000);
+        AuditFiles files = new AuditFiles(directory(), "", Series.DENIALS, 8_000);
         for (int i = 100; i < 200; i++) {
             assertThat(files.append(Collections.nCopies(20, line(i + "x".repeat(96)))))
                     .isEqualTo(10);
@@ -150,10 +152,42 @@ class AuditLogTest {
     }
 
     @Test
-    void aTornLineDoesNotSpoilTheNextOne() throws IOException {
+    void noNameReturnsAfterItsFileIsMovedAway() throws IOException {
+        Path shipped = Files.createDirectory(root.resolve("shipped"));
+        for (int i = 0; i < 20; i++) {
+            new AuditFiles(directory(), "node-1", Series.DATA, 8_000).append(List.of(line("a")));
+            Path file = records().files("data").getFirst();
+            Files.move(file, shipped.resolve(file.getFileName()));
+        }
+
+        assertThat(shipped.toFile().list())
+                .hasSize(20)
+                .allMatch(name -> name.matches("data-20\\d{6}T[\\d.]{10}Z-node-1-\\w{8}\\.jsonl"));
+    }
+
+    @Test
+    void numberedFilesGoFirstAndAClockThatWentBackKeepsTheOrder() throws IOException {
         Files.createDirectory(directory());
-        Files.writeString(directory().resolve("changes-00000007.jsonl"), "{\"eventVer");
-        new AuditFiles(directory(), Series.CHANGES, 8_000).append(List.of(line("next")));
+        Files.write(directory().resolve("data-00000007.jsonl"), line("old" + "x".repeat(996)));
+        Files.write(
+                directory().resolve("data-29990101T000000.000Z-0123abcd.jsonl"),
+                line("0" + "x".repeat(998)));
+        AuditFiles files = new AuditFiles(directory(), "", Series.DATA, 8_000);
+        for (int i = 1; i < 8; i++) {
+            assertThat(files.deletedBytes()).isZero();
+            files.append(List.of(line(i + "x".repeat(998))));
+        }
+
+        assertThat(records().lines("data"))
+                .map(line -> line.replace("x", ""))
+                .containsExactly("0", "1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void aTornLineDoesNotSpoilTheNextOne() throws IOException {
+        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("first")));
+        Files.writeString(records().files("changes").getFirst(), "{\"eventVer");
+        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("next")));
 
         assertThat(records().lines("changes")).containsExactly("{\"eventVer", "next");
     }

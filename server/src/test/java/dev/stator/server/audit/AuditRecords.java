@@ -14,7 +14,7 @@ public record AuditRecords(Path directory) {
     public List<Path> files(String series) {
         return Stream.ofNullable(directory.toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> name.startsWith(series))
+                .filter(name -> name.startsWith(series) && name.endsWith(".jsonl"))
                 .sorted()
                 .map(directory::resolve)
                 .toList();

@@ -40,7 +40,7 @@ class AuditedClusterTest {
               - {accessKeyId: ADMINKEY, secretAccessKey: HIDDEN-1, user: admin, operator: true}
               - {accessKeyId: GUESTKEY, secretAccessKey: HIDDEN-2, user: guest, policies: []}
             sessionKeys: {current: %s}
-            iamRoles: [{name: reader, users: [admin], policies: [{Version: "2012-10-17", Statement: {Effect: Allow, Action: "*", Resource: "*"}}]}]
+            iamRoles: [{name: reader, users: [admin], sessionTags: [a], policies: [{Version: "2012-10-17", Statement: {Effect: Allow, Action: "*", Resource: "*"}}]}]
             """
                     .formatted("a1".repeat(32));
     private static final AwsCredentialsIdentity ADMIN =
@@ -83,6 +83,7 @@ class AuditedClusterTest {
             call(ADMIN, "CreateTable", CREATE.formatted("films"));
             call(ADMIN, "DescribeTable", "{'TableName':'songs'}");
             useItems();
+            export();
             beRefused();
             assumeRoles();
             call(ADMIN, "StatorAdmin_20261221.ConfigureThrottling", "{}");
@@ -113,6 +114,24 @@ class AuditedClusterTest {
                 ADMIN,
                 "ExecuteStatement",
                 "{'Statement':'UPDATE songs SET a = [7, true, `HIDDEN``s`] WHERE id = `one` -- HIDDEN'}");
+        call(
+                ADMIN,
+                "Query",
+                "{'TableName':'songs','KeyConditionExpression':'id = :i','FilterExpression':'a = :a',"
+                        + "'ExpressionAttributeValues':{':i':{'S':'one'},':a':{'S':'HIDDEN'}}}");
+    }
+
+    private void export() throws Exception {
+        String export = "{'TableArn':'" + SONGS + "','S3Bucket':'bucket',%s}";
+        String filter = "'FilterSpecification':{'ExpressionAttributeValues':{':a':%s}}";
+        for (String more :
+                List.of(
+                        filter.formatted("{'N':'HIDDEN'}"),
+                        filter.formatted("{'SS':['HIDDEN','HIDDEN']}"),
+                        "'IncrementalExportSpecification':{%s}"
+                                .formatted(filter.formatted("{'S':'HIDDEN'}")))) {
+            call(ADMIN, "ExportTableToPointInTime", export.formatted(more));
+        }
     }
 
     private void beRefused() throws Exception {
@@ -132,7 +151,12 @@ class AuditedClusterTest {
         var request =
                 SdkHttpRequest.builder()
                         .putHeader("Content-Type", "application/x-www-form-urlencoded");
-        issued = send(ADMIN, "sts", request, form);
+        issued =
+                send(
+                        ADMIN,
+                        "sts",
+                        request,
+                        form + "&DurationSeconds=900&Tags.member.1.Key=a&Tags.member.1.Value=b");
         send(GUEST, "sts", request, form);
         send(GUEST, "sts", request, "Action=GetCallerIdentity");
         call(GUEST, "DescribeTable", "{'TableName':''}");
@@ -206,12 +230,17 @@ class AuditedClusterTest {
     void changesAreKeptApartFromReadsAndPolling() throws IOException {
         assertThat(records.events("changes"))
                 .containsExactly(
-                        "CreateTable", "CreateTable", "ConfigureThrottling", "DeleteTable");
+                        "ChangeRights",
+                        "CreateTable",
+                        "CreateTable",
+                        "ConfigureThrottling",
+                        "DeleteTable");
         assertThat(records.events("calls"))
+                .filteredOn(event -> !event.startsWith("Export"))
                 .containsExactly("DescribeTable", "ListTables", "DescribeStream");
         assertThat(records.events("monitoring"))
                 .containsExactly("GetCallerIdentity", "ConfigureThrottling");
-        assertThat(textOf(records.of("changes").getFirst()))
+        assertThat(textOf(records.of("changes").get(1)))
                 .contains(
                         "'arn':'arn:aws:iam::123456789012:user/admin'",
                         "'accessKeyId':'ADMINKEY'",
@@ -220,7 +249,9 @@ class AuditedClusterTest {
                         "'keySchema':[{'attributeName':'id','keyType':'HASH'}]",
                         "'tableArn':'" + SONGS,
                         "'readOnly':false",
-                        "'resources':[{'ARN':'" + SONGS,
+                        "'resources':[{'ARN':'"
+                                + SONGS
+                                + "','accountId':'123456789012','type':'AWS::DynamoDB::Table'}",
                         "'eventCategory':'Management'");
     }
 
@@ -233,6 +264,7 @@ class AuditedClusterTest {
                         "UpdateItem ConditionalCheckFailedException",
                         "TransactWriteItems",
                         "ExecuteStatement",
+                        "Query",
                         "GetShardIterator",
                         "GetRecords");
         List<String> parameters =
@@ -245,6 +277,14 @@ class AuditedClusterTest {
                 .isEqualTo(
                         "{'requestItems':[{'tableName':'songs','key':{'id':'one'},'operation':'Put'}]}");
         assertThat(parameters.get(4)).contains("UPDATE songs SET a = [ ? , ? , ? ] WHERE id = ?'");
+        assertThat(parameters.subList(4, 6)).allMatch(it -> it.contains("'key':{'id':'one'}"));
+    }
+
+    @Test
+    void onlyAnExportWithAFilterLosesItsErrorMessage() throws IOException {
+        assertThat(records.of("calls").subList(1, 4))
+                .map(each -> each.member("errorMessage").text().contains("left out"))
+                .containsExactly(true, true, false);
     }
 
     @Test
@@ -282,10 +322,11 @@ class AuditedClusterTest {
             assertThat(textOf(call(GUEST, "Scan", "{'TableName':'films'}"))).contains("'Count':0");
         }
 
-        assertThat(own.events("changes")).containsExactly("CreateTable", "CreateTable");
+        assertThat(own.events("changes"))
+                .containsExactly("ChangeRights", "CreateTable", "CreateTable");
         assertThat(own.events("data")).containsExactly("PutItem");
         assertThat(own.events("denials")).containsExactly("Scan");
-        assertThat(own.of(""))
+        assertThat(own.of("").stream().skip(1))
                 .allMatch(
                         each -> textOf(each).contains("'effect':'implicitDeny','enforced':false"));
     }
@@ -297,7 +338,12 @@ class AuditedClusterTest {
                 .asString()
                 .contains("user/admin", "role/reader", issued("AccessKeyId"))
                 .doesNotContain(issued("SecretAccessKey"), issued("SessionToken"));
-        assertThat(records.lines("calls").get(1))
+        assertThat(textOf(records.of("sessions").getFirst()))
+                .contains(
+                        "'tag:a':'b','tags':[{'key':'a','value':'b'}],'durationSeconds':900",
+                        "'credentials':{'accessKeyId':'" + issued("AccessKeyId"),
+                        "'type':'AWS::IAM::Role'");
+        assertThat(records.lines("calls").get(4))
                 .contains("assumed-role/reader/job", issued("AccessKeyId"))
                 .doesNotContain(issued("SessionToken"));
     }

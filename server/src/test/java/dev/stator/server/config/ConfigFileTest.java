@@ -62,7 +62,7 @@ class ConfigFileTest {
         String first =
                 """
                 {host: a, port: 1, dataDir: d, inMemory: false, credentialsFile: keys.yaml, region: eu-west-1,
-                 tls: {certificate: c, key: k}, allowedOrigins: [], allowedHosts: [a.b],
+                 tls: {certificate: c, key: k}, allowedOrigins: [], allowedHosts: [a.b], trustedProxies: ['::1'],
                  console: false, auditLog: true, auditLogDir: l, auditLogSize: 16, auditTables: [abc], metrics: 'a:2', scrubPeriod: 12h,
                  scrubRate: 8, throttling: report, alarmWebhooks: ['http://a'], archive: 's3://bucket',
                  archiveEndpoint: 'http://a', archiveProfile: p, archiveRegion: r, archiveAddressing: host,
@@ -332,7 +332,7 @@ class ConfigFileTest {
                 "port:                      | 1: port: has no value",
                 "port: [1]                  | 1: port: expected a single value",
                 "port: {a: 1}               | 1: port: expected a single value",
-                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, policyMode, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, console",
+                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, policyMode, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, trustedProxies, console",
                 "iamRoles: [] | 1: iamRoles: belongs in the file that has the list 'credentials'",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
                 "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",

@@ -11,6 +11,7 @@ import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.config.FileWatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,18 @@ class AccessKeysTest {
         watch.look();
         assertThat(keys.find("new").orElseThrow().accountId()).isEqualTo("000000000002");
         assertThat(keys.find("old")).isEmpty();
+    }
+
+    @Test
+    void theAuditLogIsToldOnlyRightsThatComeIntoForce() throws Exception {
+        List<String> told = new ArrayList<>();
+        keys.tell(rights -> told.add(rights.entries().firstKey().name()));
+        for (String secret : List.of("", "s", "s ")) {
+            write("credentials: [{accessKeyId: new, secretAccessKey: " + secret + "}]");
+            watch.look();
+        }
+
+        assertThat(told).containsExactly("old", "new");
     }
 
     @Test

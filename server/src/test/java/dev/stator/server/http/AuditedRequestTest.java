@@ -15,6 +15,7 @@ import dev.stator.server.audit.AuditRecords;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Settings;
+import dev.stator.server.config.TrustedProxies;
 import dev.stator.server.sts.Sessions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ class AuditedRequestTest {
                         Servers.TIMEOUTS,
                         Optional.empty(),
                         BrowserAccess.ANY,
+                        TrustedProxies.NONE,
                         List.of(),
                         () -> Sessions.NONE,
                         log);

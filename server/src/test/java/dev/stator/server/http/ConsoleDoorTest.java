@@ -7,6 +7,7 @@ import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Settings;
+import dev.stator.server.config.TrustedProxies;
 import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.sts.Sessions;
 import java.io.IOException;
@@ -47,6 +48,7 @@ class ConsoleDoorTest {
                         Servers.TIMEOUTS,
                         Optional.of(new ConsoleSite(List.of("us-west-2"), false)),
                         browsers,
+                        TrustedProxies.NONE,
                         List.of(),
                         () -> Sessions.NONE,
                         AuditLog.OFF);

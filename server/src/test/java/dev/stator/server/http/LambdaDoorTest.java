@@ -9,6 +9,7 @@ import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Settings;
+import dev.stator.server.config.TrustedProxies;
 import dev.stator.server.sts.Sessions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ class LambdaDoorTest {
                                 Servers.TIMEOUTS,
                                 Optional.empty(),
                                 browsers,
+                                TrustedProxies.NONE,
                                 List.of(),
                                 () -> Sessions.NONE,
                                 AuditLog.OFF),

@@ -17,6 +17,7 @@ import dev.stator.server.auth.CredentialStore;
 import dev.stator.server.auth.PeerKey;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.TlsFiles;
+import dev.stator.server.config.TrustedProxies;
 import dev.stator.server.config.WebOrigins;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.BrowserAccess;
@@ -101,6 +102,7 @@ class PeerClientTest {
                                 HttpServerConfig.Timeouts.DEFAULT,
                                 Optional.empty(),
                                 new BrowserAccess(WebOrigins.ANY, _ -> true),
+                                TrustedProxies.NONE,
                                 List.of(
                                         new PeerAccess(
                                                 keysOfDoor,

@@ -1,0 +1,183 @@
+package dev.stator.server.config;
+
+import dev.stator.interchange.json.Json;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The entries of the credentials as they are written, so that two readings can be compared. It
+ * follows the YAML, and so covers every key that the file can have.
+ */
+public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
+    /** The section that lists the access keys. */
+    private static final String KEYS = "credentials";
+
+    /** The keys whose values may be shown. Any other is treated as a secret. */
+    private static final Set<String> SHOWN =
+            Set.of(
+                    """
+                    accessKeyId account expires operator user tags policies policyMode
+                    name users issuer subjects sessionTags maxSessionDuration revokeSessionsBefore
+                    audience keysFile
+                    """
+                            .split("\\s+"));
+
+    /** A longer value is shown by its digest. */
+    private static final int SHOWN_LENGTH_MAX = 2_048;
+
+    /**
+     * @param section a key of the top level
+     * @param name empty unless the section is a list
+     */
+    public record Entry(String section, String name) implements Comparable<Entry> {
+        private static final Comparator<Entry> ORDER =
+                Comparator.comparing(Entry::section).thenComparing(Entry::name);
+
+        @Override
+        public int compareTo(Entry other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /**
+     * @param digest is equal where the content is, also that of named files; empty if it is not
+     *     known. That of a secret must stay in memory, since guesses could be tested against it
+     * @param shown empty for a secret
+     */
+    public record Value(String digest, Optional<Json> shown) {
+        public boolean differsFrom(Value other) {
+            return !digest.isEmpty() && !other.digest.isEmpty() && !digest.equals(other.digest);
+        }
+
+        @Override
+        public String toString() {
+            return shown.map(Json::written).orElse("(secret)");
+        }
+    }
+
+    /** Returns the rights of a server without credentials. */
+    public static Rights ofAnyKey(PolicyMode mode) {
+        Rights rights = new Rights(new TreeMap<>());
+        if (mode == PolicyMode.LOG) {
+            Value log = new Value("log", Optional.of(new Json.Text("log")));
+            rights.entries.put(
+                    new Entry(PolicyMode.KEY, ""), new TreeMap<>(Map.of(PolicyMode.KEY, log)));
+        }
+        return rights;
+    }
+
+    /**
+     * @param reader has read all the files that these sections name
+     */
+    static Rights of(ConfigSection top, List<String> sections, PrincipalReader reader) {
+        SortedMap<Entry, SortedMap<String, Value>> entries = new TreeMap<>();
+        for (String section : sections) {
+            switch (top.valueOf(section)) {
+                case null -> {}
+                case YamlNode.Scalar _ ->
+                        entries.put(new Entry(section, ""), values(top, List.of(section), reader));
+                case YamlNode.Mapping _ -> {
+                    ConfigSection one = top.section(section).orElseThrow();
+                    entries.put(new Entry(section, ""), values(one, one.keys(), reader));
+                }
+                case YamlNode.Sequence _ -> {
+                    for (ConfigSection each : top.sections(section, Integer.MAX_VALUE)) {
+                        Entry entry = new Entry(section, nameOf(each));
+                        for (int i = 2; entries.containsKey(entry); i++) {
+                            entry = new Entry(section, nameOf(each) + "#" + i);
+                        }
+                        entries.put(entry, values(each, each.keys(), reader));
+                    }
+                }
+            }
+        }
+        return new Rights(entries);
+    }
+
+    /** A role's name is unique only within its account. */
+    private static String nameOf(ConfigSection entry) {
+        String account = textOf(entry, "account").orElse(Credential.DEFAULT_ACCOUNT_ID);
+        return Stream.of(
+                        textOf(entry, "accessKeyId"),
+                        textOf(entry, "name").map(name -> account + "/" + name),
+                        textOf(entry, "issuer"))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Optional<String> textOf(ConfigSection entry, String key) {
+        return entry.verbatim(key, ConfigSection::variableOrText);
+    }
+
+    private static SortedMap<String, Value> values(
+            ConfigSection entry, List<String> keys, PrincipalReader reader) {
+        SortedMap<String, Value> values = new TreeMap<>();
+        for (String key : keys) {
+            String digest = reader.fingerprint(entry, List.of(key));
+            Optional<Json> shown =
+                    Optional.ofNullable(entry.valueOf(key))
+                            .filter(_ -> SHOWN.contains(key))
+                            .map(node -> shown(node, reader))
+                            .map(json ->
+                                    json.written().length() > SHOWN_LENGTH_MAX
+                                            ? new Json.Obj(List.of(text("digest", digest)))
+                                            : json);
+            values.put(key, new Value(digest, shown));
+        }
+        return values;
+    }
+
+    /** A mapping in a list is a policy, which takes nothing from the environment. */
+    private static Json shown(YamlNode node, PrincipalReader reader) {
+        return switch (node) {
+            case YamlNode.Scalar(String written, int _) -> {
+                String text = ConfigSection.variableOrText(written);
+                yield reader.digestOfFile(text)
+                        .<Json>map(
+                                it -> new Json.Obj(List.of(text("file", text), text("sha256", it))))
+                        .orElse(new Json.Text(text));
+            }
+            case YamlNode.Sequence list ->
+                    new Json.Arr(
+                            list.elements().stream()
+                                    .map(each ->
+                                            each instanceof YamlNode.Scalar
+                                                    ? shown(each, reader)
+                                                    : verbatim(each))
+                                    .toList());
+            case YamlNode.Mapping mapping -> object(mapping, each -> shown(each, reader));
+        };
+    }
+
+    private static Json verbatim(YamlNode node) {
+        return switch (node) {
+            case YamlNode.Scalar scalar -> new Json.Text(scalar.text());
+            case YamlNode.Sequence list ->
+                    new Json.Arr(list.elements().stream().map(Rights::verbatim).toList());
+            case YamlNode.Mapping mapping -> object(mapping, Rights::verbatim);
+        };
+    }
+
+    private static Json object(YamlNode.Mapping mapping, Function<YamlNode, Json> convert) {
+        return new Json.Obj(
+                mapping.entries().entrySet().stream()
+                        .map(each -> new Json.Member(each.getKey(), convert.apply(each.getValue())))
+                        .toList());
+    }
+
+    private static Json.Member text(String name, String text) {
+        return new Json.Member(name, new Json.Text(text));
+    }
+
+    public boolean acceptsAnyKey() {
+        return entries.keySet().stream().noneMatch(entry -> entry.section.equals(KEYS));
+    }
+}
