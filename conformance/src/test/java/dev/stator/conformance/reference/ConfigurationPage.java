@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class ConfigurationPage {
     private static final String VALUES =
             """
-            A value that is exactly `${NAME}` is replaced by that environment variable, which must be set. Inside `{ }` and `[ ]`, YAML needs quotes around it. Other placeholders are refused, such as `${HOME}/data`, `${NAME:-default}`, `$NAME` or `!env NAME`: put the entire value into one variable. `$name` in lower case is refused only if that variable is set, because a secret may begin with `$`. A URL is refused if its host has an underscore.
+            A value that is exactly `${NAME}` is replaced by that environment variable, which must be set. Inside `{ }` and `[ ]`, YAML needs quotes around it. Other placeholders are refused, such as `${HOME}/data`, `${NAME:-default}`, `$NAME` or `!env NAME`: put the entire value into one variable. `$name` in lower case is refused only if that variable is set, because a secret may begin with `$`. So is `$NAME` as the secret of a client's key, but that raises an alarm. A URL is refused if its host has an underscore.
 
             `dataDir`, `archive` and `bucketStore` refuse a directory name that was probably meant as something else, such as `nas:/export`, `127.0.0.1:9000`, `off` or `~/data`. Give the full path, or write `./off`. If a directory of that name already holds data, the server uses it and logs a warning.
             """;

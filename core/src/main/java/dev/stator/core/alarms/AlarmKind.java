@@ -356,6 +356,34 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "The credentials file, or a file that it names, is invalid or unreadable. The node keeps the keys and policies that it read before, and could not start again.",
                     "Correct the file. The node's log says what is wrong.")),
+    POLICY_WIDENS_RIGHTS(
+            "PolicyWidensRights",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "A statement of a policy [cannot mean what it says](../operate/policies.md#check-before-you-apply), and more is allowed than was meant. It may have a misspelt name, or deny a user who does not exist.",
+                    "Correct the statement that the alarm names. The [audit log](../operate/audit.md) may show who has used the rights.")),
+    POLICY_HAS_MISTAKE(
+            "PolicyHasMistake",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "A statement of a policy [cannot mean what it says](../operate/policies.md#check-before-you-apply). Rights are not wider for it, but requests may be denied that were meant to pass.",
+                    "Correct the statement that the alarm names.")),
+    POLICIES_NOT_ENFORCED(
+            "PoliciesNotEnforced",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "`policyMode` is `log` for some or all keys, so their requests are served although policies deny them.",
+                    "Remove the setting when you have [tried the policies](../operate/policies.md#try-policies-before-you-enforce-them).")),
+    SECRET_LOOKS_LIKE_VARIABLE(
+            "SecretLooksLikeVariable",
+            Severity.WARNING,
+            0,
+            new Help(
+                    "The secret of an access key has the form `$NAME`, and no such variable is set. That very text is the secret, so it may be easy to guess.",
+                    "If you meant a variable, set it and write `${NAME}`. Otherwise [rotate the key](../operate/security.md#require-access-keys).")),
     CREDENTIALS_DIFFER(
             "CredentialsDiffer",
             Severity.WARNING,

@@ -155,7 +155,9 @@ final class Gate {
                     decision.allows()
                             || operation.isForOperators()
                             || principal.session() != null
-                            || !policies.authorizer().onlyLogs().getAsBoolean();
+                            || !policies.authorizer()
+                                    .onlyLogs()
+                                    .test(request.caller().accessKeyId());
             request.decided(asked, decision, isEnforced);
             if (!decision.allows() && isEnforced && denial == null) {
                 // Whom a missing table would be denied to must not learn that this one exists.
@@ -181,6 +183,12 @@ final class Gate {
                         new DescribeAccess(request.accountId(), tableName, binding.streamLabel()),
                         document);
         AccessRequest asked = askFor(binding, first);
+        policies.authorizer()
+                .review()
+                .refusalOf(document)
+                .ifPresent(why -> {
+                    throw Refusal.invalid("Invalid policy document: " + why);
+                });
         if (policy.deniesElsewhere(asked)) {
             throw Refusal.invalid(
                     "Invalid policy document: the Resource of a Deny must match "

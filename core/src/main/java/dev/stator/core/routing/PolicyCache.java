@@ -225,17 +225,8 @@ final class PolicyCache {
     }
 
     Policy compile(DescribeAccess name, String json) {
-        String stream = name.streamLabel().map(label -> "stream " + label + " of ").orElse("");
-        return authorizer
-                .reader()
-                .apply(
-                        "policy of "
-                                + stream
-                                + "table "
-                                + name.tableName()
-                                + " of account "
-                                + name.accountId(),
-                        json);
+        authorizer.review().met(name);
+        return authorizer.reader().apply(Authorizer.nameOf(name), json);
     }
 
     private Entry entryOf(DescribeAccess name) {

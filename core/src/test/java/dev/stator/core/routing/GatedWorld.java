@@ -127,7 +127,7 @@ final class GatedWorld {
                         () -> 0,
                         () -> Throttling.OFF,
                         () -> world.levelInForce);
-        Authorizer authorizer = new Authorizer(() -> onlyLogs, GatedWorld::read, isAnyRegion);
+        Authorizer authorizer = new Authorizer(_ -> onlyLogs, GatedWorld::read, isAnyRegion);
         routers.put(
                 node,
                 new Router(

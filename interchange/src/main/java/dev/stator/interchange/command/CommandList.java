@@ -14,6 +14,9 @@ public record CommandList(List<Group> groups) {
                                             new Entry("start", "Runs a cluster in one process."),
                                             new Entry("node", "Runs one node of a cluster."),
                                             new Entry(
+                                                    "check",
+                                                    "Tests a configuration and its policies, without a server."),
+                                            new Entry(
                                                     "certificates",
                                                     "Creates certificates for TLS between the nodes of a cluster."))),
                             new Group(

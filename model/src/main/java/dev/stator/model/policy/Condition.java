@@ -23,13 +23,17 @@ record Condition(Operator operator, ContextKey key, List<Object> operands) {
      * @param keys as for {@link Template#of}
      */
     static @Nullable Object operand(
-            Operator operator, String text, @Nullable Function<String, ContextKey> keys) {
+            Operator operator,
+            String text,
+            @Nullable Function<String, ContextKey> keys,
+            boolean isOfDeny) {
         boolean isBoolean = text.toLowerCase(Locale.ROOT).matches("true|false");
         return switch (operator.type()) {
             case STRING -> Template.of(text, Syntax.EXACT, keys);
             case STRING_IGNORING_CASE -> Template.of(text, Syntax.IGNORING_CASE, keys);
             case STRING_LIKE -> Template.of(text, Syntax.WILDCARDS, keys);
-            case ARN -> Template.of(text, Syntax.ARN, keys);
+            case ARN ->
+                    Template.of(arnPattern(text, isOfDeny, operator.isNegated()), Syntax.ARN, keys);
             case BINARY -> Template.of(text, Syntax.EXACT, null);
             case BOOL ->
                     isBoolean || text.startsWith("${")
@@ -43,11 +47,34 @@ record Condition(Operator operator, ContextKey key, List<Object> operands) {
     }
 
     /**
+     * DynamoDB compares only as many parts of an ARN as the value has, and matches a bare asterisk
+     * with nothing. A Deny also holds where it would if the value were read as a whole ARN.
+     */
+    private static String arnPattern(String text, boolean isOfDeny, boolean isNegated) {
+        if (text.equals("*")) {
+            return isOfDeny && !isNegated ? text : "";
+        }
+        boolean isShort =
+                text.startsWith("arn:")
+                        && !text.contains("${")
+                        && !text.endsWith("*")
+                        && text.split(":", -1).length < 6;
+        return isShort && !(isOfDeny && isNegated) ? text + ":*" : text;
+    }
+
+    /**
      * IAM does not define an operator without a set operator on several values. Here an Allow then
      * needs all values to match and a Deny any, so that a batch gets no more than its members.
      */
     boolean holds(AccessRequest request, boolean isOfDeny) {
-        List<String> values = key.valuesIn(request);
+        // A Deny may rely on this key's being absent, as the manual says.
+        return holdsFor(key.valuesIn(request), request, isOfDeny)
+                || (isOfDeny
+                        && key.known() == ConditionKey.S3_RESOURCE_ACCOUNT
+                        && holdsFor(List.of(), request, true));
+    }
+
+    private boolean holdsFor(List<String> values, AccessRequest request, boolean isOfDeny) {
         Quantifier quantifier = operator.quantifier();
         if (operator.type() == Operator.Type.NULL) {
             return operands.contains(values.isEmpty());

@@ -14,6 +14,7 @@ public enum ConditionKey {
     FULL_TABLE_SCAN("dynamodb:FullTableScan"),
     FUNCTION_ARN("lambda:FunctionArn"),
     S3_PREFIX("s3:prefix"),
+    S3_RESOURCE_ACCOUNT("s3:ResourceAccount"),
     REQUEST_TAG("aws:RequestTag/"),
     TAG_KEYS("aws:TagKeys"),
 

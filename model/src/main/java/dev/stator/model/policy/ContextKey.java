@@ -32,6 +32,23 @@ record ContextKey(String name, @Nullable ConditionKey known, String tag) {
         return known == null && !name.toLowerCase(Locale.ROOT).matches("(?!aws:).+:(sub|aud)");
     }
 
+    /**
+     * Returns whether it seems to be a global key or one of a judged service, and AWS has no such
+     * key.
+     */
+    static boolean isMisspelt(String name) {
+        int slash = name.indexOf('/');
+        String head = slash < 0 ? name : name.substring(0, slash + 1);
+        if (IamNames.conditionKeys().stream().anyMatch(head::equalsIgnoreCase)) {
+            return slash >= 0 && (name.equals(head) || !name.equals(name.strip()));
+        }
+        String service = name.substring(0, Math.max(0, name.indexOf(':'))).toLowerCase(Locale.ROOT);
+        return service.isEmpty()
+                || IamNames.SERVICES.contains(service)
+                || IamNames.serviceMeantBy(service).isPresent()
+                || service.strip().matches("aws|asw|was|aw|as|ws|awss|aaws|amazon");
+    }
+
     /** Returns none if the request has no such key. */
     List<String> valuesIn(AccessRequest request) {
         Principal principal = request.principal();
@@ -48,6 +65,8 @@ record ContextKey(String name, @Nullable ConditionKey known, String tag) {
             case PRINCIPAL_ACCOUNT -> List.of(principal.accountId());
             case PRINCIPAL_TYPE -> List.of(session == null ? "User" : "AssumedRole");
             case PRINCIPAL_TAG -> AccessRequest.Context.valuesIn(principal.tags(), tag);
+            case S3_RESOURCE_ACCOUNT ->
+                    request.action().startsWith("s3:") ? List.of(principal.accountId()) : List.of();
             case VIA_SERVICE, PRINCIPAL_IS_SERVICE -> List.of("false");
             default -> {
                 List<String> values = request.context().valuesOf(known, tag);

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  */
 public record Policy(String name, Kind kind, List<String> warnings, List<Statement> statements) {
     public enum Kind {
-        IDENTITY(20_480),
+        /** Above the largest of AWS's managed policies. */
+        IDENTITY(262_144),
         SESSION(2_048),
         /** Twice what a request may bring, since the stored form has accounts as ARNs. */
         RESOURCE(40_960);
@@ -42,6 +43,18 @@ public record Policy(String name, Kind kind, List<String> warnings, List<Stateme
     /** Returns whether a Deny could never match, since accounts are isolated. */
     public boolean deniesOtherAccounts(Principal principal) {
         return statements.stream().anyMatch(statement -> statement.deniesOtherAccounts(principal));
+    }
+
+    /** Returns whether the operator compares dates or addresses, and the value is none. */
+    public static boolean isNoDateOrAddress(String operator, String value) {
+        Operator known = Operator.of(operator);
+        return known != null
+                && (known.type() == Operator.Type.DATE || known.type() == Operator.Type.IP_ADDRESS)
+                && Condition.operand(known, value, null, false) == null;
+    }
+
+    public long denies() {
+        return statements.stream().filter(it -> !it.decision().allows()).count();
     }
 
     /** Returns the asterisks and ARNs that Principal and NotPrincipal have. */

@@ -21,12 +21,11 @@ import org.jspecify.annotations.Nullable;
  * and nothing deeper is looked at.
  */
 final class PolicyGrammar {
-    private static final String VERSION_WITH_VARIABLES = "2012-10-17";
+    static final String VERSION_WITH_VARIABLES = "2012-10-17";
     private static final Pattern PRINCIPAL =
             Pattern.compile("\\*|arn:[a-z-]+:(iam|sts)::\\d{12}:[^*?]+");
 
-    private static final Pattern OF_OTHER_SERVICE =
-            Pattern.compile("(?is)(?!(dynamodb|lambda|s3|sts|stator):)[a-z0-9-]+:.*");
+    private static final Pattern OF_SERVICE = Pattern.compile("(?is)([a-z0-9-]+):.*");
 
     private final String name;
     private final Kind kind;
@@ -71,8 +70,7 @@ final class PolicyGrammar {
             int warned = warnings.size();
             Map<?, ?> ofStatement = object("A statement", each);
             Statement statement = statement(ofStatement, ++number);
-            boolean neverApplies = isOfOtherServices(ofStatement);
-            while (neverApplies && warnings.size() > warned) {
+            while (warnings.size() > warned && isOfOtherServices(ofStatement)) {
                 warnings.removeLast();
             }
             if (flaw == null) {
@@ -89,9 +87,19 @@ final class PolicyGrammar {
     }
 
     /** Such a statement never applies, so its conditions need no warning. */
-    private static boolean isOfOtherServices(Map<?, ?> statement) {
-        return list(statement.get("Action")).stream()
-                .allMatch(action -> OF_OTHER_SERVICE.matcher(String.valueOf(action)).matches());
+    static boolean isOfOtherServices(Map<?, ?> statement) {
+        return statement.containsKey("Action")
+                && list(statement.get("Action")).stream()
+                        .map(action -> OF_SERVICE.matcher(String.valueOf(action)))
+                        .allMatch(action ->
+                                action.matches()
+                                        && !IamNames.SERVICES.contains(
+                                                action.group(1).toLowerCase(Locale.ROOT))
+                                        && IamNames.serviceMeantBy(action.group(1)).isEmpty());
+    }
+
+    static boolean isDeny(Map<?, ?> statement) {
+        return statement.get("Effect") instanceof String effect && effect.equalsIgnoreCase("Deny");
     }
 
     private Statement statement(Map<?, ?> members, int number) {
@@ -123,7 +131,7 @@ final class PolicyGrammar {
                     anywhere =
                             new Element<>(arns.stream().map(this::inAnyRegion).toList(), isNegated);
                 }
-                case "Condition" -> conditions = conditions(object(member, value));
+                case "Condition" -> conditions = conditions(object(member, value), isDeny(members));
                 default -> throw new InvalidPolicy("Unknown field " + member, value);
             }
         }
@@ -195,7 +203,7 @@ final class PolicyGrammar {
         }
         // IAM completes an ARN that has fewer than six components with wildcards.
         boolean isIncomplete = text.split(":", 6).length < 6 && !text.endsWith("*");
-        return Template.of(isIncomplete ? text + ":*" : text, Syntax.WILDCARDS, variables(text));
+        return Template.of(isIncomplete ? text + ":*" : text, Syntax.WILDCARDS, variables());
     }
 
     private Template inAnyRegion(String text) {
@@ -205,7 +213,7 @@ final class PolicyGrammar {
         return resource(arn);
     }
 
-    private List<Condition> conditions(Map<?, ?> block) {
+    private List<Condition> conditions(Map<?, ?> block, boolean isOfDeny) {
         List<Condition> conditions = new ArrayList<>();
         block.forEach((written, keys) -> {
             Operator operator = Operator.of(counted(String.valueOf(written)));
@@ -214,7 +222,9 @@ final class PolicyGrammar {
             }
             if (keys instanceof Map<?, ?> byKey) {
                 byKey.forEach((key, values) ->
-                        conditions.add(condition(operator, counted(String.valueOf(key)), values)));
+                        conditions.add(
+                                condition(
+                                        operator, counted(String.valueOf(key)), values, isOfDeny)));
             } else {
                 flaw = written + " must be an object of condition keys";
             }
@@ -222,7 +232,8 @@ final class PolicyGrammar {
         return List.copyOf(conditions);
     }
 
-    private Condition condition(Operator operator, String key, @Nullable Object values) {
+    private Condition condition(
+            Operator operator, String key, @Nullable Object values, boolean isOfDeny) {
         List<Object> operands = new ArrayList<>();
         for (Object value : list(values)) {
             if (!(value instanceof String || value instanceof Number || value instanceof Boolean)) {
@@ -230,26 +241,21 @@ final class PolicyGrammar {
                 break;
             }
             String text = counted(value.toString());
-            Object operand = Condition.operand(operator, text, variables(text));
-            if (operand == null) {
-                warnings.add(text + " is no value for " + operator.name() + ", and never matches");
-            } else {
+            Object operand = Condition.operand(operator, text, variables(), isOfDeny);
+            if (operand != null) {
                 operands.add(operand);
             }
         }
         return new Condition(operator, key(key), List.copyOf(operands));
     }
 
-    private @Nullable Function<String, ContextKey> variables(String text) {
-        if (!hasVariables && text.contains("${")) {
-            warnings.add("Variables are plain text without Version " + VERSION_WITH_VARIABLES);
-        }
+    private @Nullable Function<String, ContextKey> variables() {
         return hasVariables ? this::key : null;
     }
 
     private ContextKey key(String written) {
         ContextKey key = ContextKey.of(written);
-        if (key.isNeverSet()) {
+        if (key.isNeverSet() && !ContextKey.isMisspelt(written)) {
             warnings.add("Stator never sets the condition key " + written + ", so it is absent");
         }
         return key;
@@ -262,7 +268,7 @@ final class PolicyGrammar {
         return list(value).stream().map(each -> compile.apply(string(member, each))).toList();
     }
 
-    private static List<?> list(@Nullable Object oneOrMany) {
+    static List<?> list(@Nullable Object oneOrMany) {
         return oneOrMany instanceof List<?> many
                 ? many
                 : List.of(Objects.requireNonNullElse(oneOrMany, List.of()));

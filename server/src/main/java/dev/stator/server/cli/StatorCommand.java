@@ -41,6 +41,7 @@ public final class StatorCommand {
                                 "node", subcommand(new NodeCommand(launcher, console).spec()))
                         .addSubcommand(
                                 "certificates", subcommand(new CertificatesCommand(console).spec()))
+                        .addSubcommand("check", subcommand(new CheckCommand(console).spec()))
                         .addSubcommand("recover", subcommand(new RecoverCommand(console).spec()))
                         .addSubcommand("verify", subcommand(new VerifyCommand(console).spec()))
                         .addSubcommand(

@@ -32,7 +32,7 @@ public record ClientAccess(
     /** Any access key is accepted, for any region, over plain HTTP. */
     public static final ClientAccess OPEN =
             new ClientAccess(
-                    Identities.anyKey(PolicyMode.ENFORCE),
+                    Identities.anyKey(PolicyMode.ENFORCE, CredentialRules.LENIENT),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
@@ -61,11 +61,14 @@ public record ClientAccess(
             throw new ConfigException(
                     PolicyMode.KEY + " belongs in the credentials file, " + file.get());
         }
+        CredentialRules rules = CredentialRules.of(settings);
         Optional<CredentialsFile> source =
-                file.map(CredentialsFile::at).or(() -> settings.get(Setting.CREDENTIALS));
+                file.map(CredentialsFile::at)
+                        .or(() -> settings.get(Setting.CREDENTIALS))
+                        .map(it -> it.under(rules));
         return new ClientAccess(
                 source.map(it -> it.load(_ -> {}))
-                        .orElse(Identities.anyKey(settings.get(Setting.POLICY_MODE))),
+                        .orElse(Identities.anyKey(settings.get(Setting.POLICY_MODE), rules)),
                 source,
                 settings.get(Setting.REGION),
                 settings.get(Setting.TLS),

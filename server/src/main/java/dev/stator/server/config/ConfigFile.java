@@ -1,9 +1,11 @@
 package dev.stator.server.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration file. One layout serves both commands, and {@link Setting} says which of them
@@ -16,14 +18,18 @@ public final class ConfigFile {
     private final String fileName;
     private final ConfigSection top;
 
-    private ConfigFile(String fileName, YamlNode.Mapping content) {
+    /** Null without a file. */
+    private final @Nullable String text;
+
+    private ConfigFile(String fileName, YamlNode.Mapping content, @Nullable String text) {
         this.fileName = fileName;
+        this.text = text;
         this.top = new ConfigSection(content, fileName, "");
     }
 
     /** A file without any key. */
     public static ConfigFile empty() {
-        return new ConfigFile("", new YamlNode.Mapping(new LinkedHashMap<>(), 1));
+        return new ConfigFile("", new YamlNode.Mapping(new LinkedHashMap<>(), 1), null);
     }
 
     public static ConfigFile read(Path file) {
@@ -36,7 +42,7 @@ public final class ConfigFile {
      * @param file where the text came from; names it in errors and anchors relative paths
      */
     public static ConfigFile parse(String text, Path file) {
-        return new ConfigFile(file.toString(), YamlDocument.parse(text, file.toString()));
+        return new ConfigFile(file.toString(), YamlDocument.parse(text, file.toString()), text);
     }
 
     /** Returns the configuration of {@code stator start}. The flags win over the file. */
@@ -133,6 +139,13 @@ public final class ConfigFile {
         }
         top.refuseOtherKeys(Setting.keysOf(command));
         checkRegions(settings);
+        if (settings.get(Setting.STRICT)) {
+            omissions(settings).stream()
+                    .findFirst()
+                    .ifPresent(line -> {
+                        throw new ConfigException(line);
+                    });
+        }
         if (settings.has(Setting.FUNCTIONS_FILE)) {
             for (Setting<?> list : List.of(Setting.FUNCTIONS, Setting.QUEUES)) {
                 refuseKey(
@@ -140,6 +153,34 @@ public final class ConfigFile {
             }
         }
         return settings;
+    }
+
+    /** Returns what a strict server has against this file, but for its credentials. */
+    public List<String> omissions(Settings settings) {
+        List<String> lines = new ArrayList<>();
+        if (text != null) {
+            YamlDocument.omissionOf(text, fileName).ifPresent(lines::add);
+        }
+        if (!settings.has(Setting.CREDENTIALS) && !settings.has(Setting.CREDENTIALS_FILE)) {
+            lines.add(
+                    (text == null ? "" : fileName + ": ")
+                            + "a strict server needs credentials or credentialsFile");
+        }
+        return lines;
+    }
+
+    public boolean isStrict() {
+        return top.bool(Setting.STRICT.key()).orElse(false);
+    }
+
+    /** Returns the name of the first node; empty if the file is one of {@code stator start}. */
+    public Optional<String> firstNode() {
+        return Setting.NODES
+                .parser()
+                .ofKey()
+                .read(top, Setting.NODES.key(), Settings.NONE)
+                .flatMap(nodes -> nodes.stream().findFirst())
+                .map(NodeEntry::name);
     }
 
     private void checkRegions(Settings settings) {

@@ -5,6 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -256,7 +257,12 @@ final class ConfigSection {
         return mapping.entries().get(key);
     }
 
-    private String place(YamlNode node) {
+    /** Returns the file, the line and the key, as errors begin. */
+    String placeOf(String key) {
+        return place(Objects.requireNonNullElse(valueOf(key), mapping)) + ": " + pathOf(key);
+    }
+
+    String place(YamlNode node) {
         return fileName + ":" + node.line();
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The access keys that clients may sign with: the list {@code credentials}, in the configuration
@@ -34,7 +35,10 @@ public final class CredentialsFile {
             NestedKey.text(
                     "accessKeyId", ACCESS_KEY_FORM, "The access key ID, of up to 128 characters.");
     private static final NestedKey<String> SECRET_ACCESS_KEY =
-            NestedKey.text("secretAccessKey", SECRET_FORM, "Its secret, of up to 256 characters.");
+            NestedKey.of(
+                    "secretAccessKey",
+                    (entry, key) -> secret(entry, key, SECRET_FORM),
+                    "Its secret, of up to 256 characters.");
     private static final NestedKey<String> ACCOUNT =
             NestedKey.text(
                             "account",
@@ -42,9 +46,13 @@ public final class CredentialsFile {
                             "The account whose tables this key uses: twelve digits.")
                     .orElse(Credential.DEFAULT_ACCOUNT_ID, Credential.DEFAULT_ACCOUNT_ID);
     private static final NestedKey<Optional<String>> SESSION_TOKEN =
-            NestedKey.text(
+            NestedKey.of(
                             "sessionToken",
-                            visible("a session token", SESSION_TOKEN_LENGTH_MAX),
+                            (entry, key) ->
+                                    secret(
+                                            entry,
+                                            key,
+                                            visible("a session token", SESSION_TOKEN_LENGTH_MAX)),
                             "The token of temporary credentials, which each request must carry.")
                     .optional();
     private static final NestedKey<Optional<Instant>> EXPIRES =
@@ -64,6 +72,9 @@ public final class CredentialsFile {
                             PrincipalReader.NAME_FORM,
                             "The user's name in ARNs and policies, by default the access key ID. The keys of one user must have the same tags, policies and operator.")
                     .optional();
+    private static final NestedKey<Optional<PolicyMode>> MODE =
+            NestedKey.text(PolicyMode.KEY, PolicyMode::parse, "enforce or log, for this key alone.")
+                    .optional();
     static final List<NestedKey<?>> KEYS =
             List.of(
                     ACCESS_KEY_ID,
@@ -74,7 +85,8 @@ public final class CredentialsFile {
                     OPERATOR,
                     USER,
                     PrincipalReader.TAGS,
-                    PrincipalReader.POLICIES);
+                    PrincipalReader.POLICIES,
+                    MODE);
 
     static final String KEY = "credentialsFile";
 
@@ -87,11 +99,23 @@ public final class CredentialsFile {
                     RolesReader.ISSUERS,
                     RolesReader.SESSION_KEYS);
 
-    /** Gives the top level of the file, and tells which file it reads for that. */
-    private final Function<Consumer<Path>, ConfigSection> content;
+    /**
+     * @param omission what a strict server has against the text
+     */
+    private record Content(ConfigSection top, Optional<String> omission) {}
 
-    private CredentialsFile(Function<Consumer<Path>, ConfigSection> content) {
+    /** Tells which file it reads. */
+    private final Function<Consumer<Path>, Content> content;
+
+    private final CredentialRules rules;
+
+    private CredentialsFile(Function<Consumer<Path>, Content> content, CredentialRules rules) {
         this.content = content;
+        this.rules = rules;
+    }
+
+    CredentialsFile under(CredentialRules other) {
+        return new CredentialsFile(content, other);
     }
 
     /**
@@ -100,17 +124,19 @@ public final class CredentialsFile {
      */
     public static CredentialsFile at(Path file) {
         String name = file.toString();
-        return new CredentialsFile(opened -> {
-            opened.accept(file);
-            ConfigSection top =
-                    new ConfigSection(
-                            YamlDocument.parseList(TextFile.read(file), name, LIST), name, "");
-            top.refuseOtherKeys(TOP_KEYS);
-            if (!top.has(LIST) || top.isEmptyList(LIST)) {
-                throw top.refuse(LIST, "names no access key");
-            }
-            return top;
-        });
+        return new CredentialsFile(
+                opened -> {
+                    opened.accept(file);
+                    String text = TextFile.read(file);
+                    ConfigSection top =
+                            new ConfigSection(YamlDocument.parseList(text, name, LIST), name, "");
+                    top.refuseOtherKeys(TOP_KEYS);
+                    if (!top.has(LIST) || top.isEmptyList(LIST)) {
+                        throw top.refuse(LIST, "names no access key");
+                    }
+                    return new Content(top, YamlDocument.omissionOf(text, name));
+                },
+                CredentialRules.LENIENT);
     }
 
     /** Returns the list in the configuration file. Only the files that it names can change. */
@@ -124,7 +150,9 @@ public final class CredentialsFile {
         if (top.isEmptyList(key)) {
             throw top.refuse(key, "names no access key; leave the key out to accept every one");
         }
-        return Optional.of(new CredentialsFile(_ -> top));
+        return Optional.of(
+                new CredentialsFile(
+                        _ -> new Content(top, Optional.empty()), CredentialRules.LENIENT));
     }
 
     public static Identities read(Path file) {
@@ -138,19 +166,66 @@ public final class CredentialsFile {
      * @throws ConfigException if one of them cannot be used
      */
     public Identities load(Consumer<Path> opened) {
-        return identities(content.apply(opened), new PrincipalReader(opened));
-    }
-
-    private static Identities identities(ConfigSection top, PrincipalReader reader) {
+        Content read = content.apply(opened);
+        ConfigSection top = read.top();
+        PrincipalReader reader = new PrincipalReader(opened, rules.regions());
         List<Credential> keys = credentials(top, reader);
         PolicyMode mode = top.parsed(PolicyMode.KEY, PolicyMode::parse).orElse(PolicyMode.ENFORCE);
+        Roles roles = RolesReader.read(top, reader);
+        Map<String, PolicyMode> modes = new HashMap<>();
+        List<Doubts.Secret> secrets = new ArrayList<>();
+        List<String> omissions = new ArrayList<>(read.omission().stream().toList());
+        for (ConfigSection entry : top.sections(LIST, CREDENTIALS_MAX)) {
+            String id = ACCESS_KEY_ID.in(entry);
+            MODE.in(entry).ifPresent(own -> modes.put(id, own));
+            Stream.of(SECRET_ACCESS_KEY.key(), SESSION_TOKEN.key())
+                    .filter(key -> isUnsetVariable(entry, key))
+                    .findFirst()
+                    .ifPresent(key ->
+                            secrets.add(
+                                    new Doubts.Secret(
+                                            id,
+                                            "%s: the secret of the key %s looks like a variable, and is taken as it is; a variable is written ${NAME}"
+                                                    .formatted(entry.placeOf(key), id))));
+            Stream.of(ACCOUNT.key(), PrincipalReader.POLICIES.key())
+                    .filter(key -> !entry.has(key))
+                    .forEach(key ->
+                            omissions.add(
+                                    "%s: is missing; a strict server needs it for the key %s"
+                                            .formatted(entry.placeOf(key), id)));
+        }
+        Doubts doubts =
+                new Doubts(
+                        reader.mistakes(Identities.namesOf(keys, roles)),
+                        secrets,
+                        omissions,
+                        reader.warnings());
+        if (rules.isStrict() && !doubts.refusals().isEmpty()) {
+            throw new ConfigException(
+                    doubts.refusals().getFirst()
+                            + " (the server is strict; 'stator check' lists all that it refuses)");
+        }
         return new Identities(
                 keys,
-                RolesReader.read(top, reader),
+                roles,
                 mode,
-                reader.warnings(),
+                modes,
+                rules,
+                doubts,
                 reader.fingerprint(top, TOP_KEYS),
                 Rights.of(top, TOP_KEYS, reader));
+    }
+
+    private static Optional<String> secret(
+            ConfigSection entry, String key, Function<String, String> form) {
+        return isUnsetVariable(entry, key) ? entry.verbatim(key, form) : entry.parsed(key, form);
+    }
+
+    /** A random secret can have this form, so it is taken as it is. */
+    private static boolean isUnsetVariable(ConfigSection entry, String key) {
+        return entry.valueOf(key) instanceof YamlNode.Scalar(String text, int _)
+                && text.matches("\\$[A-Z_][A-Z0-9_]+")
+                && System.getenv(text.substring(1)) == null;
     }
 
     private static List<Credential> credentials(ConfigSection top, PrincipalReader reader) {

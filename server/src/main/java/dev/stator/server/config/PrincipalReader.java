@@ -1,8 +1,10 @@
 package dev.stator.server.config;
 
+import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.json.PolicyReader;
+import dev.stator.server.json.ReviewedPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -10,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,8 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +55,8 @@ final class PrincipalReader {
                     .optional();
 
     private final Consumer<Path> opened;
+    private final List<String> regions;
+    private final List<ReviewedPolicy> reviewed = new ArrayList<>();
     private final Map<String, String> texts = new HashMap<>();
     private final Map<String, String> digests = new HashMap<>();
     private final Map<String, Policy> policiesOfFiles = new HashMap<>();
@@ -58,8 +65,9 @@ final class PrincipalReader {
     /**
      * @param opened is told each file before it is read
      */
-    PrincipalReader(Consumer<Path> opened) {
+    PrincipalReader(Consumer<Path> opened, List<String> regions) {
         this.opened = opened;
+        this.regions = regions;
     }
 
     Principal read(ConfigSection entry, String account, String name, boolean isOperator) {
@@ -75,6 +83,11 @@ final class PrincipalReader {
                                 "%s: a Deny names no resource of account %s, so it never matches"
                                         .formatted(policy.name(), account)));
         return principal;
+    }
+
+    /** See {@link ReviewedPolicy#mistakes}. */
+    List<Mistake> mistakes(Predicate<String> isKnown) {
+        return reviewed.stream().flatMap(it -> it.mistakes(isKnown).stream()).toList();
     }
 
     List<String> warnings() {
@@ -126,10 +139,30 @@ final class PrincipalReader {
 
     private Policy policy(ConfigSection entry, String name, YamlNode node) {
         if (!(node instanceof YamlNode.Scalar(String text, int _))) {
-            return checked("", () -> Policy.of(name, Policy.Kind.IDENTITY, document(node)));
+            IdentityHashMap<Object, String> places = new IdentityHashMap<>();
+            Object document = document(node, (value, at) -> places.put(value, entry.place(at)));
+            return checked(
+                    "",
+                    () ->
+                            ReviewedPolicy.of(
+                                    Policy.of(name, Policy.Kind.IDENTITY, document),
+                                    document,
+                                    regions,
+                                    value ->
+                                            places.getOrDefault(value, entry.place(node))
+                                                    + ": "
+                                                    + name));
         }
         if (text.strip().startsWith("{")) {
-            return checked("", () -> PolicyReader.parse(name, Policy.Kind.IDENTITY, text.strip()));
+            return checked(
+                    "",
+                    () -> {
+                        ReviewedPolicy read =
+                                PolicyReader.review(
+                                        name, Policy.Kind.IDENTITY, text.strip(), regions);
+                        return new ReviewedPolicy(
+                                read.policy(), read.review(), _ -> entry.place(node) + ": " + name);
+                    });
         }
         if (text.isEmpty() || text.startsWith("arn:")) {
             throw new ConfigException("expected a policy document or the name of a JSON file");
@@ -141,12 +174,15 @@ final class PrincipalReader {
                 _ ->
                         checked(
                                 entry.path(file) + ": ",
-                                () -> PolicyReader.parse(file, Policy.Kind.IDENTITY, json)));
+                                () ->
+                                        PolicyReader.review(
+                                                file, Policy.Kind.IDENTITY, json, regions)));
     }
 
-    private Policy checked(String place, Supplier<Policy> parse) {
+    private Policy checked(String place, Supplier<ReviewedPolicy> parse) {
         try {
-            Policy policy = parse.get();
+            reviewed.add(parse.get());
+            Policy policy = reviewed.getLast().policy();
             policy.warnings().forEach(warning -> warnings.add(policy.name() + ": " + warning));
             return policy;
         } catch (IllegalArgumentException e) {
@@ -155,17 +191,21 @@ final class PrincipalReader {
     }
 
     /** Nothing is taken from the environment, since policies have variables of their own. */
-    private static Object document(YamlNode node) {
-        return switch (node) {
-            case YamlNode.Scalar scalar -> scalar.text();
-            case YamlNode.Sequence list ->
-                    list.elements().stream().map(PrincipalReader::document).toList();
-            case YamlNode.Mapping mapping -> {
-                Map<String, Object> members = new LinkedHashMap<>();
-                mapping.entries().forEach((key, value) -> members.put(key, document(value)));
-                yield members;
-            }
-        };
+    private static Object document(YamlNode node, BiConsumer<Object, YamlNode> made) {
+        Object document =
+                switch (node) {
+                    case YamlNode.Scalar scalar -> scalar.text();
+                    case YamlNode.Sequence list ->
+                            list.elements().stream().map(each -> document(each, made)).toList();
+                    case YamlNode.Mapping mapping -> {
+                        Map<String, Object> members = new LinkedHashMap<>();
+                        mapping.entries()
+                                .forEach((key, value) -> members.put(key, document(value, made)));
+                        yield members;
+                    }
+                };
+        made.accept(document, node);
+        return document;
     }
 
     /** Returns the text of a file that an entry names. */

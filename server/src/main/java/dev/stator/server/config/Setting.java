@@ -208,6 +208,13 @@ public final class Setting<T> {
                     .help(
                             "enforce or log. log serves the requests that policies deny, and logs them; operators' calls are still refused. With credentialsFile, this key belongs in that file, where it takes effect without a restart.")
                     .orElse("enforce");
+    public static final Setting<Boolean> STRICT =
+            key("strict", Parsers.SWITCH)
+                    .flag("--strict")
+                    .notSecret()
+                    .help(
+                            "Refuse what may be a slip: no credentials, a key without account or policies, a secret of the form $NAME, a statement that cannot mean what it says, and a configuration or credentials file that does not end with a line '...'. Put this key first, so that it is never cut off.")
+                    .orElse("false");
     public static final Setting<Optional<Boolean>> IAM_ROLES =
             key(RolesReader.ROLES, Parsers.besideCredentials(RolesReader.ROLE_KEYS))
                     .secret()

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.DocumentEndEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.NodeEvent;
@@ -74,12 +75,41 @@ final class YamlDocument {
         }
     }
 
+    /**
+     * Returns whether a valid document shows its own end: by a line of three dots, or its last
+     * bracket.
+     */
+    private static boolean isClosed(String text) {
+        Iterator<Event> events = new YamlDocument(text, "").events;
+        boolean isFirst = true;
+        while (events.hasNext()) {
+            Event event = events.next();
+            if ((isFirst && event instanceof CollectionStartEvent start && start.isFlow())
+                    || (event instanceof DocumentEndEvent end && end.isExplicit())) {
+                return true;
+            }
+            isFirst &= !(event instanceof NodeEvent);
+        }
+        return false;
+    }
+
+    /** Returns what a strict server has against a valid document. */
+    static Optional<String> omissionOf(String text, String fileName) {
+        return isClosed(text)
+                ? Optional.empty()
+                : Optional.of(
+                        "%s:%d: the file may be cut short; a strict server needs a last line '...'"
+                                .formatted(fileName, Math.max(1, text.lines().count())));
+    }
+
     private YamlNode.Mapping document(@Nullable String listKey) {
         YamlNode.Mapping top = null;
         while (events.hasNext()) {
             if (events.next() instanceof NodeEvent first) {
                 if (top != null) {
-                    throw refuse(first, "expected one YAML document, here a second one begins");
+                    throw refuse(
+                            first,
+                            "expected one YAML document, here a second one begins; a line '...' must be the last");
                 }
                 YamlNode root = value(first, 0);
                 if (listKey != null && root instanceof YamlNode.Sequence) {

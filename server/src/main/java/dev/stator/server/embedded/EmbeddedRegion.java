@@ -266,6 +266,7 @@ final class EmbeddedRegion {
         watch.alarms().add(link::conditions);
         watch.alarms().add(http.audit()::conditions);
         watch.alarms().add(http.keys()::conditions);
+        watch.alarms().add(() -> routers.lookAtPolicies(watchLoop));
         watch.alarms().add(new FaultWatch(health(), all -> addFaults(all, http), recorder));
         watch.start(
                 new Watch.Place(

@@ -2,6 +2,8 @@ package dev.stator.server.frontend;
 
 import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.auth.CredentialStore;
 import dev.stator.server.config.ConfigException;
@@ -14,10 +16,12 @@ import dev.stator.server.sts.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +29,14 @@ import org.slf4j.LoggerFactory;
 public final class AccessKeys implements CredentialStore {
     private static final Logger LOG = LoggerFactory.getLogger(AccessKeys.class);
 
-    private record InForce(Identities identities, Map<String, AccessKey> byId, Sessions sessions) {}
+    /** So many mistakes of each kind get an alarm. The next follow when they are corrected. */
+    static final int NAMED_MAX = 20;
+
+    private record InForce(
+            Identities identities,
+            Map<String, AccessKey> byId,
+            Sessions sessions,
+            List<Condition> conditions) {}
 
     private volatile InForce inForce;
 
@@ -64,9 +75,11 @@ public final class AccessKeys implements CredentialStore {
             Identities next = source.load(opened::add);
             if (!next.digest().equals(identities().digest())) {
                 next.remarks().forEach(LOG::warn);
-                next.keys().forEach(this::warnIfUnrestricted);
+                next.keys().forEach(this::warnIfWidened);
                 inForce = index(next);
                 audit.accept(next.rights());
+            } else if (!next.doubts().faults().equals(identities().doubts().faults())) {
+                inForce = index(next);
             }
             conditions = List.of();
         } catch (ConfigException refused) {
@@ -85,22 +98,76 @@ public final class AccessKeys implements CredentialStore {
         }
     }
 
-    private void warnIfUnrestricted(Credential next) {
-        Principal before = find(next.accessKeyId()).map(AccessKey::declared).orElse(null);
-        if (before != null && before.policies() != null && next.principal().policies() == null) {
+    /** A file that is cut short looks like this. */
+    private void warnIfWidened(Credential key) {
+        Principal before = find(key.accessKeyId()).map(AccessKey::declared).orElse(null);
+        if (before == null) {
+            return;
+        }
+        List<Policy> had = before.policies();
+        List<Policy> has = key.principal().policies();
+        if (!before.accountId().equals(key.accountId())) {
+            LOG.warn(
+                    "the access key {} has moved from account {} to {}",
+                    key.accessKeyId(),
+                    before.accountId(),
+                    key.accountId());
+        }
+        if (had != null && has == null) {
             LOG.warn(
                     "the access key {} has lost its policies, and now has all rights in its account",
-                    next.accessKeyId());
+                    key.accessKeyId());
+        } else if (had != null && has != null && denies(has) < denies(had)) {
+            LOG.warn(
+                    "the access key {} has lost {} of its Deny statements",
+                    key.accessKeyId(),
+                    denies(had) - denies(has));
         }
+    }
+
+    private static long denies(List<Policy> policies) {
+        return policies.stream().mapToLong(Policy::denies).sum();
     }
 
     public Identities identities() {
         return inForce.identities;
     }
 
-    /** Returns a condition while the files are not in force as they are now. */
+    /**
+     * Returns what is doubtful in the credentials, and whether the files are not in force as they
+     * are now.
+     */
     public List<Condition> conditions() {
-        return conditions;
+        return Stream.concat(conditions.stream(), inForce.conditions.stream()).toList();
+    }
+
+    static List<Condition> conditionsOf(List<Mistake> mistakes) {
+        Map<Condition.Key, Condition> byStatement = new LinkedHashMap<>();
+        for (boolean widens : List.of(true, false)) {
+            AlarmKind kind = widens ? AlarmKind.POLICY_WIDENS_RIGHTS : AlarmKind.POLICY_HAS_MISTAKE;
+            mistakes.stream()
+                    .filter(it -> it.widens() == widens)
+                    .limit(NAMED_MAX)
+                    .map(it -> new Condition(kind, it.place(), it.line()))
+                    .forEach(it -> byStatement.putIfAbsent(it.key(), it));
+        }
+        return List.copyOf(byStatement.values());
+    }
+
+    private static List<Condition> conditionsOf(Identities identities) {
+        List<Condition> all = new ArrayList<>(conditionsOf(identities.doubts().mistakes()));
+        identities.doubts().secrets().stream()
+                .limit(NAMED_MAX)
+                .forEach(it ->
+                        all.add(
+                                new Condition(
+                                        AlarmKind.SECRET_LOOKS_LIKE_VARIABLE,
+                                        it.accessKeyId(),
+                                        it.line())));
+        identities
+                .loggingRemark()
+                .ifPresent(it -> all.add(new Condition(AlarmKind.POLICIES_NOT_ENFORCED, "", it)));
+        return all;
     }
 
     @Override
@@ -126,11 +193,7 @@ public final class AccessKeys implements CredentialStore {
 
     @Override
     public List<Principal> principalsNamed(String name) {
-        return identities().keys().stream()
-                .filter(key -> key.accessKeyId().equals(name) || key.principal().arn().equals(name))
-                .map(Credential::principal)
-                .distinct()
-                .toList();
+        return identities().principalsNamed(name);
     }
 
     private static InForce index(Identities identities) {
@@ -148,6 +211,10 @@ public final class AccessKeys implements CredentialStore {
                             session,
                             credential.principal()));
         }
-        return new InForce(identities, keys, new Sessions(identities.roles(), identities.keys()));
+        return new InForce(
+                identities,
+                keys,
+                new Sessions(identities.roles(), identities.keys()),
+                conditionsOf(identities));
     }
 }

@@ -1,6 +1,7 @@
 package dev.stator.server.frontend;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.alarms.Condition;
 import dev.stator.core.consumer.RequestPort;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.admin.OperatorRequest;
@@ -21,13 +22,13 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Recipients;
 import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.ControlCall.Remarks;
+import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
 import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Identities;
-import dev.stator.server.config.PolicyMode;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
@@ -101,6 +102,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private volatile RouterLimits limits = RouterLimits.DEFAULT;
     private final PolicyWarnings warnings = new PolicyWarnings();
     private volatile Supplier<Identities> identities;
+    private final StoredPolicies policies;
     private volatile TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
     private volatile Function<Executor, Peers> link = _ -> Peers.NONE;
 
@@ -124,6 +126,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.cluster = cluster;
         this.access = access;
         this.identities = access::identities;
+        this.policies = new StoredPolicies(() -> identities.get());
         this.inOneProcess = inOneProcess;
         this.transport = transport;
         this.clocks = clocks;
@@ -162,6 +165,15 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     /** Follows the reloads of the credentials. Any thread may call it. */
     public void follow(AccessKeys keys) {
         identities = keys::identities;
+    }
+
+    /**
+     * Returns the mistakes in the policies of tables and streams. To be called about once a second.
+     *
+     * @param loop as for {@link #administer}
+     */
+    public List<Condition> lookAtPolicies(EventLoop loop) {
+        return policies.look((request, then) -> administer(loop, request, then));
     }
 
     /** Sets the longest round trip between two zones. To be called before the first request. */
@@ -259,6 +271,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
         return call.changingAnswer(response -> {
             List<String> all = new ArrayList<>(identities.get().remarks());
+            policies.mistakes().stream()
+                    .limit(AccessKeys.NAMED_MAX)
+                    .map(Mistake::line)
+                    .forEach(all::add);
             if (response instanceof OperatorResponse(var _, Remarks(List<String> told))) {
                 all.addAll(told);
             }
@@ -324,9 +340,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                                         place,
                                         limits,
                                         new Authorizer(
-                                                () -> identities.get().mode() == PolicyMode.LOG,
+                                                key -> identities.get().onlyLogs(key),
                                                 this::readPolicy,
-                                                access.region().isEmpty()),
+                                                access.region().isEmpty(),
+                                                policies),
                                         transport,
                                         loop,
                                         clocks.get(),

@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.interchange.json.JsonParsers;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
+import dev.stator.model.policy.IamNames;
 import dev.stator.model.policy.InvalidPolicy;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
@@ -34,7 +35,7 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class PolicyReader {
     private static final int BYTES_MAX = 20_480;
-    private static final int TEXT_LENGTH_MAX = 131_072;
+    private static final int TEXT_LENGTH_MAX = 1 << 20;
     private static final String NOT_JSON = "This policy contains invalid Json";
     private static final List<String> STATEMENT_MEMBERS =
             List.of(
@@ -48,11 +49,18 @@ public final class PolicyReader {
                     "NotResource",
                     "Condition");
     private static final Set<String> STREAM_ACTIONS =
+            Set.of("dynamodb:describestream", "dynamodb:getrecords", "dynamodb:getsharditerator");
+
+    /**
+     * The only services that DynamoDB takes as principals (developer guide, on each one's
+     * integration).
+     */
+    private static final Set<String> SERVICE_PRINCIPALS =
             Set.of(
-                    "dynamodb:describestream",
-                    "dynamodb:getrecords",
-                    "dynamodb:getsharditerator",
-                    "dynamodb:liststreams");
+                    "glue.amazonaws.com",
+                    "redshift.amazonaws.com",
+                    "replication.dynamodb.amazonaws.com");
+
     private static final JsonFactory JSON = JsonFactory.builder().build();
     private static final JsonParsers PARSERS = new JsonParsers(JsonFactory::new);
 
@@ -69,11 +77,25 @@ public final class PolicyReader {
      * @throws IllegalArgumentException names what is wrong with it
      */
     public static Policy parse(String name, Policy.Kind kind, String json) {
-        if (json.length() > TEXT_LENGTH_MAX) {
-            throw new IllegalArgumentException(
-                    "The policy has more than " + TEXT_LENGTH_MAX + " characters");
-        }
         return new PolicyReader().policy(name, kind, json);
+    }
+
+    /**
+     * The same, with the statements that cannot mean what they say. Their places are the name and a
+     * line.
+     */
+    public static ReviewedPolicy review(
+            String name, Policy.Kind kind, String json, List<String> regions) {
+        PolicyReader reader = new PolicyReader();
+        Policy policy = reader.policy(name, kind, json);
+        return ReviewedPolicy.of(
+                policy,
+                reader.document,
+                regions,
+                value -> {
+                    TokenStreamLocation at = reader.locations.get(value);
+                    return at == null ? name : name + ":" + at.getLineNr();
+                });
     }
 
     /**
@@ -97,6 +119,10 @@ public final class PolicyReader {
     }
 
     private Policy policy(String name, Policy.Kind kind, String json) {
+        if (json.length() > TEXT_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "The policy has more than " + TEXT_LENGTH_MAX + " characters");
+        }
         try (JsonParser in = PARSERS.of(json)) {
             JsonToken first = in.nextToken();
             if (first != JsonToken.START_OBJECT) {
@@ -202,6 +228,11 @@ public final class PolicyReader {
                         default -> oneOrMany(list(value));
                     });
         }
+        checkServices(statement.get("Principal"));
+        checkServices(statement.get("NotPrincipal"));
+        if (statement.get("Condition") instanceof Map<?, ?> block) {
+            block.forEach(PolicyReader::checkValues);
+        }
         Object principals = statement.get("Principal");
         boolean isForAnybody =
                 !(principals instanceof Map<?, ?> byType)
@@ -216,9 +247,30 @@ public final class PolicyReader {
 
     private void checkAction(String action, boolean isOfStream) {
         String name = action.toLowerCase(Locale.ROOT);
-        boolean known = name.equals("*") || name.startsWith("dynamodb:");
+        boolean known =
+                name.equals("*")
+                        || (name.startsWith("dynamodb:")
+                                && (name.contains("*") || name.contains("?")))
+                        || IamNames.isOfResourcePolicies(name);
         if (!known || (STREAM_ACTIONS.contains(name) && !isOfStream)) {
             wrongActions.add("\"" + action + "\"");
+        }
+    }
+
+    private static void checkServices(@Nullable Object principals) {
+        if (principals instanceof Map<?, ?> byType
+                && !SERVICE_PRINCIPALS.containsAll(list(byType.get("Service")))) {
+            throw notPolicy("Policy contains invalid service principal");
+        }
+    }
+
+    private static void checkValues(Object operator, Object keys) {
+        for (Object values : keys instanceof Map<?, ?> byKey ? byKey.values() : List.of()) {
+            for (Object value : list(values)) {
+                if (Policy.isNoDateOrAddress(operator.toString(), value.toString())) {
+                    throw notPolicy("Invalid value for " + operator + ": " + value);
+                }
+            }
         }
     }
 

@@ -399,6 +399,7 @@ final class NodeProcess implements RunningServer {
                         threads.http());
         parts.push(server);
         own.follow(server.keys());
+        watch.alarms().add(() -> own.lookAtPolicies(threads.rpc().next()));
         return server;
     }
 

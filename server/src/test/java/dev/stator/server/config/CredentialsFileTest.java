@@ -155,7 +155,7 @@ class CredentialsFileTest {
                 "vpc.json",
                 READS.replace("}}", ", \"Condition\": {\"Null\": {\"aws:SourceVpc\": true}}}}"));
         String key = KEY.formatted("policies: [vpc.json]");
-        assertThat(read(key + key.replace(": k", ": l")).warnings())
+        assertThat(read(key + key.replace(": k", ": l")).doubts().warnings())
                 .singleElement()
                 .asString()
                 .contains("vpc.json", "aws:SourceVpc");
@@ -198,6 +198,7 @@ class CredentialsFileTest {
 
         assertThat(
                         CredentialsFile.read(write("keys.yaml", text.replace("ARN", resource)))
+                                .doubts()
                                 .warnings())
                 .hasSize(warnings);
     }

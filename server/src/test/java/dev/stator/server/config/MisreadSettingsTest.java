@@ -56,7 +56,7 @@ class MisreadSettingsTest {
                 "${no_such_name}",
                 "${KEY:-hidden}",
                 "hidden-${KEY}",
-                "$KEY",
+                "$PATH",
                 "$(KEY)",
                 "'{{.key}}'",
                 "'%KEY%'",
@@ -81,7 +81,16 @@ class MisreadSettingsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"pa$$word", "$ecret", "$uper_secret", "a${b}c", "!x", "100%", "$2b$12$abc"})
+            strings = {
+                "$ECRET1",
+                "pa$$word",
+                "$ecret",
+                "$uper_secret",
+                "a${b}c",
+                "!x",
+                "100%",
+                "$2b$12$abc"
+            })
     void aSecretMayHaveSuchSigns(String text) throws IOException {
         assertThat(secret("!!str '" + text + "'")).isEqualTo(text);
     }

@@ -110,6 +110,33 @@ class AccessKeysTest {
     }
 
     @Test
+    void whatIsDoubtfulIsInForceAndRaisesAlarms() throws Exception {
+        write(
+                """
+                - accessKeyId: new
+                  secretAccessKey: $ECRET1
+                  policyMode: log
+                  policies:
+                    - Statement:
+                        - {Effect: Allow, Action: ["dynamodb:Scan", "dynamodb:Qery"], Resource: "*"}
+                        - {Effect: Deny, Action: "dynamodb:Sacn", Resource: "*"}
+                """);
+        watch.look();
+
+        assertThat(newKeyMayScan()).isTrue();
+        assertThat(keys.conditions())
+                .extracting(Condition::kind)
+                .containsExactly(
+                        AlarmKind.POLICY_WIDENS_RIGHTS,
+                        AlarmKind.POLICY_HAS_MISTAKE,
+                        AlarmKind.SECRET_LOOKS_LIKE_VARIABLE,
+                        AlarmKind.POLICIES_NOT_ENFORCED);
+        assertThat(keys.conditions().getFirst().message())
+                .contains("keys.yaml:7: policies[0] of new, statement 2");
+        assertThat(keys.conditions().toString()).doesNotContain("ECRET1");
+    }
+
+    @Test
     void aFileIsReadOnceForEachChange() throws Exception {
         int[] reads = {0};
         FileWatch counting = new FileWatch(List.of(file), () -> reads[0]++);

@@ -280,7 +280,7 @@ class OperationBindingsTest {
                             RouterLimits.DEFAULT,
                             1,
                             new Authorizer(
-                                    () -> false,
+                                    _ -> false,
                                     (name, text) ->
                                             PolicyReader.parse(name, Policy.Kind.RESOURCE, text),
                                     false),

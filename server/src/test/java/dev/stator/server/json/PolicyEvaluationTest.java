@@ -342,13 +342,45 @@ class PolicyEvaluationTest {
                                 .warnings())
                 .containsExactly(
                         "Stator never sets the condition key aws:PrincipalOrgID, so it is absent",
-                        "Stator never sets the condition key aws:SourceVpc, so it is absent",
-                        "10.0.0.256 is no value for IpAddress, and never matches");
+                        "Stator never sets the condition key aws:SourceVpc, so it is absent");
         String unversioned = "{'Statement':" + USES.get("own items") + "}";
         assertThat(
-                        PolicyReader.parse("p", Kind.IDENTITY, unversioned.replace('\'', '"'))
-                                .warnings())
-                .containsExactly("Variables are plain text without Version 2012-10-17");
+                        PolicyReader.review(
+                                        "p",
+                                        Kind.IDENTITY,
+                                        unversioned.replace('\'', '"'),
+                                        List.of())
+                                .review()
+                                .mistakes())
+                .singleElement()
+                .matches(it -> it.what().contains("is plain text without"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ArnEquals, arn:aws:iam::ACCOUNT, true, true",
+        "ArnEquals, arn:aws:iam::999999999999, false, false",
+        "ArnNotEquals, arn:aws:iam::ACCOUNT, false, true",
+        "ArnLike, *, false, true"
+    })
+    void aShortArnIsComparedAsFarAsItGoesButEndsNoDeny(
+            String operator, String value, boolean allows, boolean denies) {
+        String condition =
+                "'%s':{'aws:PrincipalArn':'%s'}"
+                        .formatted(operator, value.replace("ACCOUNT", ACCOUNT));
+        assertThat(get(ann(when("Allow", condition)), null, null).allows()).isEqualTo(allows);
+        assertThat(get(ann(ALL + "," + when("Deny", condition)), null, null).allows())
+                .isNotEqualTo(denies);
+    }
+
+    @Test
+    void aBucketIsOfTheCallersAccount() {
+        String statement =
+                "{'Effect':'Allow','Action':'s3:PutObject','Resource':'*','Condition':{'StringEquals':{'s3:ResourceAccount':'"
+                        + ACCOUNT
+                        + "'}}}";
+        assertThat(request(ann(statement), "s3:PutObject", "any", null).decide(null).allows())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -393,10 +425,10 @@ class PolicyEvaluationTest {
         String large = ALL.replace("'Action':'*'", "'Action':'a:" + "a".repeat(2_048) + "'");
         assertThatThrownBy(() -> policy(Kind.SESSION, large))
                 .hasMessageContaining("2048 characters");
-        assertThatThrownBy(() -> policy(Kind.IDENTITY, (large + ",").repeat(10) + ALL))
-                .hasMessageContaining("20480 characters");
-        assertThatThrownBy(() -> policy(Kind.IDENTITY, " ".repeat(131_072)))
-                .hasMessageContaining("131072 characters");
+        assertThatThrownBy(() -> policy(Kind.IDENTITY, (large + ",").repeat(128) + ALL))
+                .hasMessageContaining("262144 characters");
+        assertThatThrownBy(() -> policy(Kind.IDENTITY, " ".repeat(1 << 20)))
+                .hasMessageContaining("1048576 characters");
         assertThatThrownBy(() -> policy(Kind.IDENTITY, "[".repeat(50_000) + "]".repeat(50_000)))
                 .hasMessageContaining("invalid Json");
         assertThatThrownBy(() -> policy(Kind.IDENTITY, ALL + ",\n\n}"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.Policy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,29 @@ class PolicyReaderTest {
     void aStreamsPolicyMayNameTheActionsOfStreams() {
         String policy = CANONICAL.replace("GetItem", "GetRecords").replace('\'', '"');
         assertThat(PolicyReader.read(policy, true).text()).isEqualTo(policy);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            delimiter = '|',
+            textBlock =
+                    """
+                    GetItem | DeleteTabel | action names are invalid: "dynamodb:DeleteTabel"
+                    GetItem | ExecuteStatement | action names are invalid
+                    GetItem | ListStreams | action names are invalid
+                    GetItem | RestoreTableFromBackup | action names are invalid
+                    GetItem | DescribeExport | action names are invalid
+                    'AWS' | 'Service' | invalid service principal
+                    'Bool' | 'DateLessThan' | Invalid value for DateLessThan
+                    'Bool' | 'NotIpAddress' | Invalid value for NotIpAddress
+                    """)
+    void whatTheServiceRefusesIsRefusedAndStillReadIfItIsStored(
+            String right, String wrong, String why) {
+        String policy = CANONICAL.replace(right, wrong).replace('\'', '"');
+        assertThatThrownBy(() -> PolicyReader.read(policy, true)).hasMessageContaining(why);
+        assertThat(PolicyReader.parse("stored", Policy.Kind.RESOURCE, policy).statements())
+                .hasSize(1);
     }
 
     @Test

@@ -184,7 +184,7 @@ class TokenServiceTest {
                 new AppenderBase<>() {
                     @Override
                     protected void append(ILoggingEvent event) {
-                        if (event.getFormattedMessage().contains("aws:Lacking")) {
+                        if (event.getFormattedMessage().contains("other:Lacking")) {
                             lines.add(event.getFormattedMessage());
                         }
                     }
@@ -193,7 +193,7 @@ class TokenServiceTest {
         root.addAppender(log);
         try {
             for (int i = 0; i < 600; i++) {
-                String key = "aws:Lacking" + i / 2 + "\\n" + "x".repeat(1_500);
+                String key = "other:Lacking" + i / 2 + "\\n" + "x".repeat(1_500);
                 own.assumeRole(
                         ada,
                         (_, _) -> null,
@@ -208,7 +208,8 @@ class TokenServiceTest {
                 .hasSizeBetween(100, 200)
                 .doesNotHaveDuplicates()
                 .allMatch(line -> line.matches("[ -~]{1,1010}"));
-        assertThat(lines.getFirst()).contains(ROLE, "never sets the condition key aws:Lacking0?x");
+        assertThat(lines.getFirst())
+                .contains(ROLE, "never sets the condition key other:Lacking0?x");
     }
 
     @Test

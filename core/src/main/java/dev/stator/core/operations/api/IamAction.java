@@ -50,6 +50,10 @@ public record IamAction(String name) {
     public static final IamAction DESCRIBE_THROTTLING = stator("DescribeThrottling");
     public static final IamAction START_SCRUB = stator("StartScrub");
 
+    /** Those of these constants that the Service Authorization Reference lacks. */
+    public static final List<IamAction> BEYOND_AWS =
+            List.of(DISASSOCIATE_TABLE_REPLICA, DESCRIBE_THROTTLING, START_SCRUB);
+
     public boolean isOfMembers() {
         return name.isEmpty();
     }

@@ -1,0 +1,100 @@
+package dev.stator.model.policy;
+
+import dev.stator.model.validation.Misspelling;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds why a Resource can match no ARN of the service that it means.
+ *
+ * @param regions see {@link PolicyReview.Scope}
+ */
+record ArnReview(List<String> regions) {
+    private static final String PARTS = "(index|stream|backup|export|import)";
+    private static final Pattern RESOURCE =
+            Pattern.compile("global-table/[\\w.-]+|table/[\\w.-]+(/" + PARTS + "/[\\w.:-]+)?");
+    private static final Pattern OF_AWS =
+            Pattern.compile(
+                    "(us|eu|ap|sa|ca|me|af|il|mx|cn|eusc-de)(-gov|-iso[a-z]?)?-(central|(north|south)(east|west)?|east|west)-[1-9]");
+
+    Optional<String> faultOf(String text) {
+        // A variable stands for any text.
+        String[] parts = text.replaceAll("\\$\\{[^}]*}", "*").split(":", 6);
+        if (parts.length < 3 || isPattern(parts[2])) {
+            return Optional.empty();
+        }
+        Optional<String> fault =
+                parts[2].equals("dynamodb")
+                        ? ofDynamoDb(parts)
+                        : parts[2].equalsIgnoreCase("dynamodb")
+                                ? Optional.of("its service must be in lower case")
+                                : IamNames.SERVICES.contains(parts[2])
+                                        ? Optional.of("it ends in a space")
+                                                .filter(_ -> !text.equals(text.strip()))
+                                        : IamNames.serviceMeantBy(parts[2])
+                                                .map(meant ->
+                                                        "did you mean the service " + meant + "?");
+        return fault.map(it -> "'" + text + "' matches no ARN: " + it);
+    }
+
+    private Optional<String> ofDynamoDb(String[] parts) {
+        if (!isPattern(parts[1]) && !parts[1].matches("aws(-[a-z-]+)?")) {
+            return Optional.of("its partition is not aws");
+        }
+        // A wildcard also matches colons, so it may stand for what is missing.
+        if (parts.length > 4
+                && !isPattern(parts[4])
+                && !parts[4].matches("\\d{12}")
+                && !isPattern(parts[3])) {
+            return Optional.of("its account does not have twelve digits");
+        }
+        if (parts.length > 5 && !mayBeResource(parts[5])) {
+            return Optional.of(
+                    "it must end in table/NAME, or an index, stream, backup, export or import of that");
+        }
+        if (parts.length > 5
+                && parts[3].isEmpty()
+                && parts[5].startsWith("table/")
+                && !regions.isEmpty()) {
+            return Optional.of("it lacks a region, or * for all");
+        }
+        return parts.length > 3 ? faultOfRegion(parts[3]) : Optional.empty();
+    }
+
+    private static boolean mayBeResource(String text) {
+        String[] steps = text.split("/", -1);
+        if (!text.matches("[\\w.:/*?-]*")
+                || (steps.length > 3 && !isPattern(steps[2]) && !steps[2].matches(PARTS))) {
+            return false;
+        }
+        if (!isPattern(text)) {
+            return RESOURCE.matcher(text).matches();
+        }
+        String head = text.replaceFirst("[*?].*", "");
+        return Stream.of("table/", "global-table/")
+                        .anyMatch(kind -> kind.startsWith(head) || head.startsWith(kind))
+                && (head.split("/", -1).length < 3
+                        || Stream.of(PARTS.split("\\W+", -1))
+                                .anyMatch(part -> part.startsWith(head.split("/", -1)[2])));
+    }
+
+    /** A policy may be meant for other regions too, so only a near miss is a mistake. */
+    Optional<String> faultOfRegion(String text) {
+        boolean isSibling =
+                regions.stream()
+                        .anyMatch(it ->
+                                it.replaceFirst("\\d+$", "1")
+                                        .equals(text.replaceFirst("\\d+$", "1")));
+        if (isPattern(text) || isSibling || OF_AWS.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        return Misspelling.meant(text, regions)
+                .map(meant -> "'%s' is no region; did you mean %s?".formatted(text, meant));
+    }
+
+    private static boolean isPattern(String text) {
+        return text.contains("*") || text.contains("?");
+    }
+}

@@ -1,0 +1,36 @@
+package dev.stator.server.config;
+
+import dev.stator.model.policy.Mistake;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What valid credentials say that was probably not meant. Each line begins with its file and line,
+ * and none has a secret.
+ *
+ * @param secrets those that look like variables
+ * @param omissions what only a strict server demands
+ * @param warnings of what may be meant, such as condition keys that Stator never sets
+ */
+public record Doubts(
+        List<Mistake> mistakes,
+        List<Secret> secrets,
+        List<String> omissions,
+        List<String> warnings) {
+    static final Doubts NONE = new Doubts(List.of(), List.of(), List.of(), List.of());
+
+    public record Secret(String accessKeyId, String line) {}
+
+    /** Returns what raises alarms. */
+    public List<String> faults() {
+        return Stream.concat(
+                        mistakes.stream().map(Mistake::line), secrets.stream().map(Secret::line))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns what a strict server refuses. */
+    public List<String> refusals() {
+        return Stream.concat(faults().stream(), omissions.stream()).toList();
+    }
+}
