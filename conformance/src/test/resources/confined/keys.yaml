@@ -35,6 +35,31 @@ credentials:
               StringEqualsIfExists:
                 dynamodb:Select: SPECIFIC_ATTRIBUTES
                 dynamodb:ReturnValues: [NONE, UPDATED_OLD, UPDATED_NEW]
+  # Reads the partition key "ada" under ForAnyValue.
+  - accessKeyId: any
+    secretAccessKey: secret
+    account: "111111111111"
+    policies:
+      - Statement:
+          - {Effect: Allow, Action: "dynamodb:PartiQLSelect", Resource: "*",
+            Condition: {"ForAnyValue:StringEquals": {"dynamodb:LeadingKeys": ada}}}
+  # Has Denies that match only the keys which released versions give a statement.
+  - accessKeyId: fenced
+    secretAccessKey: secret
+    account: "111111111111"
+    policies:
+      - Statement:
+          - {Effect: Allow, Action: "dynamodb:PartiQL*", Resource: "*"}
+          - {Effect: Deny, Action: "dynamodb:PartiQLInsert", Resource: "*",
+            Condition: {"Null": {"dynamodb:ReturnValues": "true"}}}
+          - {Effect: Deny, Action: "dynamodb:PartiQLDelete", Resource: "*",
+            Condition: {"Null": {"dynamodb:EnclosingOperation": "true"}}}
+          - {Effect: Deny, Action: "dynamodb:PartiQLSelect", Resource: "arn:aws:dynamodb:*:*:table/vault",
+            Condition: {Bool: {"dynamodb:FullTableScan": "false"}}}
+          - {Effect: Deny, Action: "dynamodb:PartiQLSelect", Resource: "*",
+            Condition: {"ForAllValues:StringEquals": {"dynamodb:Attributes": pin}}}
+          - {Effect: Deny, Action: "dynamodb:PartiQLSelect", Resource: "*",
+            Condition: {"ForAnyValue:StringEquals": {"dynamodb:LeadingKeys": ada}, "ForAnyValue:StringLike": {"dynamodb:LeadingKeys": "b*"}}}
   # Reads one stream.
   - accessKeyId: reader
     secretAccessKey: secret

@@ -150,6 +150,20 @@ class ConfinedKeysTest {
     }
 
     @Test
+    void thePageAfterTheAllowedKeysOfAListIsDenied() throws Exception {
+        String select = "{'Statement':'SELECT * FROM games WHERE k IN [`a`, `ada`, `bob`]'%s}";
+        String first = call("any", "ExecuteStatement", select.formatted(""));
+        String ofRoot = call("root", "ExecuteStatement", select.formatted(",'Limit':3"));
+
+        assertThat(first).contains("mine").doesNotContain("SECRET");
+        for (String page : List.of(first, ofRoot)) {
+            String token = ",'NextToken':'" + member("NextToken", page) + "'";
+            assertThat(call("any", "ExecuteStatement", select.formatted(token)))
+                    .contains(DENIED + "dynamodb:PartiQLSelect");
+        }
+    }
+
+    @Test
     void aNextTokenLeadsToNoOtherPartition() throws Exception {
         String select = "{'Statement':'SELECT * FROM games WHERE k = `ada`','Limit':1%s}";
         String issued = member("NextToken", call("ada", "ExecuteStatement", select.formatted("")));

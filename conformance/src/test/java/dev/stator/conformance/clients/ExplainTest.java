@@ -135,6 +135,21 @@ class ExplainTest {
     }
 
     @Test
+    void aBatchOfStatementsGoesOnWithoutTheDeniedOne() {
+        String select = "{'Statement':'SELECT * FROM books WHERE pk = ?','Parameters':[{'S':'a'}]}";
+        assertThat(explain("ann-1", "BatchExecuteStatement", "{'Statements':[" + select + "]}"))
+                .startsWith("1 ")
+                .contains("denied: dynamodb:PartiQLSelect", "goes on without what is denied");
+        assertThat(
+                        explain(
+                                "ann-1",
+                                "ExecuteTransaction",
+                                "{'TransactStatements':[" + select + "]}"))
+                .startsWith("1 ")
+                .contains("denied: dynamodb:PartiQLSelect", "the request fails", "[AccessDenied]");
+    }
+
+    @Test
     void theTablesPolicyAndTheSourceAddressCount() {
         String delete = "{'TableName':'books','Key':{'pk':{'S':'a'}}}";
         assertThat(explain("ann-1", "DeleteItem", delete))

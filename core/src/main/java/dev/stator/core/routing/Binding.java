@@ -24,6 +24,10 @@ record Binding(IamAction action, IamResource resource, RequestKeys keys) {
         return resource instanceof TableReference table ? table : null;
     }
 
+    Binding with(RequestKeys other) {
+        return new Binding(action, resource, other);
+    }
+
     Optional<String> streamLabel() {
         return resource instanceof IamResource.OfTable part
                         && part.kind() == IamResource.Kind.STREAM

@@ -3,7 +3,9 @@ package dev.stator.core.routing;
 import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.IamResource;
+import dev.stator.core.operations.context.OperationContext.Denial;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.context.RequestKeys;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.routing.PolicyCache.Resource;
 import dev.stator.core.wire.AdminRequest.DescribeAccess;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on the bindings of one request, in their order, and holds the request's steps back
- * meanwhile. The first denial ends the request.
+ * meanwhile. The first denial ends the request, unless it is of one of a binding's parts and the
+ * operation takes it.
  *
  * <p>A decision needs the resource's table, tags and policy. For calls about items and stream
  * records they come from MemDS and the {@link PolicyCache}. Auto-admin also serves tables and
@@ -76,6 +79,9 @@ final class Gate {
     /** The first denial. Only a dry run decides further bindings after it. */
     private @Nullable ApiError denial;
 
+    /** The denials of parts that the operation has not taken. */
+    private final List<Denial> ofParts = new ArrayList<>(0);
+
     Gate(GatedContext request, RouterCore core, PolicyCache policies, Principal principal) {
         this.request = request;
         this.core = core;
@@ -99,6 +105,7 @@ final class Gate {
                 && (before.isEmpty() || differ(before.get(), table.get()))) {
             tables.put(tableName, table);
             fetched.clear();
+            ofParts.clear();
             decided = 0;
         }
     }
@@ -108,6 +115,10 @@ final class Gate {
     }
 
     boolean isOpen() {
+        return isDecided() && ofParts.isEmpty();
+    }
+
+    private boolean isDecided() {
         return !isWaiting && denial == null && decided == bindings.size();
     }
 
@@ -137,38 +148,96 @@ final class Gate {
 
     /** Runs the step when all bindings are allowed, which may be now or never. */
     void whenOpen(Runnable step) {
-        if (decide()) {
+        whenDecided(() -> {
+            if (ofParts.isEmpty()) {
+                step.run();
+            } else {
+                request.refuse(ofParts.getFirst().error());
+            }
+        });
+    }
+
+    /** Like {@link #whenOpen}, but parts may be denied. The step must not call or answer. */
+    void whenDecided(Runnable step) {
+        decide();
+        if (isDecided()) {
             request.step(step);
         } else {
             held.add(step);
         }
     }
 
+    List<Denial> takeDenials() {
+        List<Denial> taken = List.copyOf(ofParts);
+        ofParts.clear();
+        return taken;
+    }
+
+    /** A decision, and the request that it is about. */
+    private record Verdict(AccessRequest asked, Decision decision) {
+        boolean isExplicitDeny() {
+            return decision.effect() == Decision.Effect.EXPLICIT_DENY;
+        }
+
+        Verdict unless(@Nullable Verdict deny) {
+            return deny == null || isExplicitDeny() ? this : deny;
+        }
+    }
+
     private void decide(Binding binding, Resource resource) {
-        Operation operation = request.operation();
-        // As in DynamoDB for an account's root, so that no policy locks a table for good.
-        boolean mayUnlock = operation == Operation.DELETE_RESOURCE_POLICY && principal.isOperator();
         try {
-            AccessRequest asked = askFor(binding, resource);
-            Decision decision = asked.decide(mayUnlock ? null : resource.policy());
-            boolean isEnforced =
-                    decision.allows()
-                            || operation.isForOperators()
-                            || principal.session() != null
-                            || !policies.authorizer()
-                                    .onlyLogs()
-                                    .test(request.caller().accessKeyId());
-            request.decided(asked, decision, isEnforced);
-            if (!decision.allows() && isEnforced && denial == null) {
-                // Whom a missing table would be denied to must not learn that this one exists.
-                Decision ifMissing = askFor(binding, Resource.NONE).decide(null);
-                denial =
-                        new ApiError.AccessDenied(
-                                (ifMissing.allows() ? decision : ifMissing).denial(asked));
+            List<? extends RequestKeys> parts = binding.keys().parts(resource.table());
+            Verdict deny = denyByOtherKeys(binding, resource);
+            if (parts.isEmpty()) {
+                Verdict verdict = judge(binding, resource).unless(deny);
+                if (report(verdict) && denial == null) {
+                    denial = errorOf(binding, verdict);
+                }
+            }
+            for (RequestKeys part : parts) {
+                Verdict verdict = judge(binding.with(part), resource).unless(deny);
+                if (report(verdict)) {
+                    ofParts.add(new Denial(part, errorOf(binding, verdict)));
+                }
             }
         } catch (ApiException invalid) {
             denial = denial == null ? invalid.error() : denial;
         }
+    }
+
+    private Verdict judge(Binding binding, Resource resource) {
+        // As in DynamoDB for an account's root, so that no policy locks a table for good.
+        boolean mayUnlock =
+                request.operation() == Operation.DELETE_RESOURCE_POLICY && principal.isOperator();
+        AccessRequest asked = askFor(binding, resource);
+        return new Verdict(asked, asked.decide(mayUnlock ? null : resource.policy()));
+    }
+
+    /** Returns null unless a Deny matches {@link RequestKeys#forDenies}. */
+    private @Nullable Verdict denyByOtherKeys(Binding binding, Resource resource) {
+        RequestKeys keys = binding.keys().forDenies();
+        Verdict verdict = keys == null ? null : judge(binding.with(keys), resource);
+        return verdict != null && verdict.isExplicitDeny() ? verdict : null;
+    }
+
+    /** Tells the requester of a decision, and returns whether it is a denial that is enforced. */
+    private boolean report(Verdict verdict) {
+        Decision decision = verdict.decision();
+        boolean isEnforced =
+                decision.allows()
+                        || request.operation().isForOperators()
+                        || principal.session() != null
+                        || !policies.authorizer().onlyLogs().test(request.caller().accessKeyId());
+        request.decided(verdict.asked(), decision, isEnforced);
+        return !decision.allows() && isEnforced;
+    }
+
+    /** Whom a missing table would be denied to must not learn that this one exists. */
+    private ApiError errorOf(Binding binding, Verdict denied) {
+        Verdict ifMissing =
+                judge(binding, Resource.NONE).unless(denyByOtherKeys(binding, Resource.NONE));
+        Verdict told = ifMissing.decision().allows() ? denied : ifMissing;
+        return new ApiError.AccessDenied(told.decision().denial(denied.asked()));
     }
 
     /**
@@ -323,10 +392,11 @@ final class Gate {
 
     private void resume() {
         isWaiting = false;
-        if (decide()) {
+        decide();
+        if (isDecided()) {
             List<Runnable> released = List.copyOf(held);
             held.clear();
-            released.forEach(this::whenOpen);
+            released.forEach(this::whenDecided);
         }
     }
 
@@ -376,7 +446,10 @@ final class Gate {
                 }
                 case ENCLOSING_OPERATION ->
                         switch (request.operation()) {
-                            case TRANSACT_WRITE_ITEMS, TRANSACT_GET_ITEMS, EXECUTE_TRANSACTION ->
+                            case TRANSACT_WRITE_ITEMS,
+                                    TRANSACT_GET_ITEMS,
+                                    EXECUTE_TRANSACTION,
+                                    BATCH_EXECUTE_STATEMENT ->
                                     List.of(request.operation().wireName());
                             default -> null;
                         };

@@ -141,7 +141,16 @@ abstract class GatedContext extends BindingContext {
             then.accept(found);
         } else {
             gate().found(tableName, found, isSure);
-            gate().whenOpen(() -> then.accept(found));
+            gate().whenDecided(() -> then.accept(found));
+        }
+    }
+
+    @Override
+    public final void takeDenials(Consumer<List<Denial>> then) {
+        if (needsNoGate()) {
+            then.accept(List.of());
+        } else {
+            gate().whenDecided(() -> then.accept(gate().takeDenials()));
         }
     }
 

@@ -9,8 +9,10 @@ import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.util.List;
@@ -186,7 +188,7 @@ class BatchStatementsTest {
     }
 
     @Test
-    void eachStatementHasItsCapacity() {
+    void capacityIsSummedForEachTable() {
         BatchExecuteStatementResponse response =
                 cluster.run(
                         batch(
@@ -196,7 +198,58 @@ class BatchStatementsTest {
                         BatchExecuteStatementResponse.class);
         assertThat(response.consumedCapacity())
                 .extracting(consumed -> consumed.total().capacityUnits())
-                .containsExactly(1.0, 0.5);
+                .containsExactly(1.5);
+    }
+
+    @Test
+    void aWriteThatFailsOnItsItemCountsInTheTotalOfATableWithASuccess() {
+        cluster.put(HASH, item("a", "big", "x", "x".repeat(3_000)));
+        List<StatementText> writes =
+                List.of(
+                        text("UPDATE " + RANGE + " SET x = 1 WHERE a = 'k' AND b = 'k'"),
+                        text("INSERT INTO " + HASH + " VALUE {'a': 'big'}"),
+                        text("INSERT INTO " + HASH + " VALUE {'a': 'k1'}"),
+                        text("INSERT INTO " + HASH + " VALUE {'a': 'k2'}"),
+                        text("UPDATE " + HASH + " SET a = 'z' WHERE a = 'k3'"));
+
+        BatchExecuteStatementResponse response =
+                cluster.run(
+                        new BatchExecuteStatementRequest(writes, ReturnConsumedCapacity.INDEXES),
+                        BatchExecuteStatementResponse.class);
+
+        assertThat(response.consumedCapacity())
+                .singleElement()
+                .satisfies(consumed -> {
+                    assertThat(consumed.tableName()).isEqualTo(HASH);
+                    assertThat(consumed.total().capacityUnits()).isEqualTo(5.0);
+                    assertThat(consumed.table().orElseThrow().capacityUnits()).isEqualTo(2.0);
+                });
+    }
+
+    @Test
+    void aStatementThatFitsNoTableIsNeitherAReadNorAWrite() {
+        StatementText delete = text("DELETE FROM " + HASH + " WHERE a = 'k'");
+        StatementText select = text("SELECT * FROM " + HASH + " WHERE a = 'k'");
+        assertThat(
+                        run(
+                                text("SELECT * FROM \"missing\" WHERE a = 'k'"),
+                                text("SELECT * FROM " + HASH + ".nope WHERE a = 'k'"),
+                                text("SELECT * FROM " + HASH + " WHERE a = 1"),
+                                delete))
+                .endsWith(done());
+        assertThat(run(text("INSERT INTO " + RANGE + " VALUE {'a': 'k'}"), select))
+                .containsExactly(
+                        refused(
+                                "ValidationError",
+                                "Key attribute should be present in the item: Key b"),
+                        done());
+        assertThat(
+                        cluster.refuse(
+                                        batch(
+                                                text("SELECT * FROM " + RANGE + " WHERE a = 'k'"),
+                                                delete))
+                                .message())
+                .startsWith("Read and write requests together");
     }
 
     @Test

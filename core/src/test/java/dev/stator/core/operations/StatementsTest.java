@@ -89,10 +89,10 @@ class StatementsTest {
     void insertedItemsHaveTheirKeys() {
         String insert = "INSERT INTO " + RANGE + " VALUE ";
         String invalid = "One or more parameter values were invalid: ";
-        assertRefused(insert + "{'a': 'k'}", invalid + "Missing the key b in the item");
+        assertRefused(insert + "{'a': 'k'}", "Key attribute should be present in the item: Key b");
         assertRefused(
                 insert + "{'a': 1, 'b': 'x'}",
-                invalid + "Type mismatch for key a expected: S actual: N");
+                "Key attribute's data type should match its data type in table's schema: Key a");
         assertRefused(
                 insert + "{'a': 'k', 'b': 'x', 'c': 1}",
                 invalid + "Type mismatch for Index Key c Expected: S Actual: N IndexName: index1");
@@ -330,6 +330,21 @@ class StatementsTest {
                 .containsExactly(key(1) + "0.5+", "0.5");
         assertThat(pages(".index1 WHERE a = 'o' AND c IN ['c1', 'c2']", 1))
                 .containsExactly(key(1) + "0.5+", key(2) + "0.5+", "0.5");
+    }
+
+    @Test
+    void aLimitAtTheEndOfOnePartGivesItsLastKey() {
+        cluster.put(HASH, item("a", "k1"));
+        cluster.put(HASH, item("a", "k2"));
+        String statement = "SELECT x FROM " + HASH + " WHERE a IN ['k1', 'k2']";
+        ExecuteStatementResponse first =
+                cluster.run(page(statement, 1, Optional.empty()), ExecuteStatementResponse.class);
+        ExecuteStatementResponse last =
+                cluster.run(page(statement, 1, first.nextToken()), ExecuteStatementResponse.class);
+
+        assertThat(first.lastEvaluatedKey()).contains(item("a", "k1"));
+        assertThat(last.nextToken()).isEmpty();
+        assertThat(last.lastEvaluatedKey()).isEmpty();
     }
 
     /** As the service documents for IN: pages of ten reads, however few items they find. */

@@ -11,6 +11,8 @@ import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.StatementText;
 import dev.stator.core.operations.statements.ExecuteTransactionRequest;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import java.util.Arrays;
@@ -70,6 +72,26 @@ class TransactedStatementsTest {
         assertThat(response.consumedCapacity())
                 .extracting(consumed -> consumed.total().capacityUnits())
                 .containsExactly(4.0);
+    }
+
+    @Test
+    void columnsStayInsideTheirParents() {
+        run(
+                "INSERT INTO " + HASH + " VALUE {'a': 'k1', 'm': {'x': 1, 'y': 2}, 'l': [1, 2]}",
+                "INSERT INTO " + HASH + " VALUE {'a': 'k2'}");
+        AttributeValue map = new AttributeValue.M(item("x", 1).attributes());
+        AttributeValue list = new AttributeValue.L(List.of(TestItems.value(2)));
+
+        assertThat(
+                        run(
+                                        "SELECT m.x, l[1] FROM " + HASH + " WHERE a = 'k1'",
+                                        "SELECT m.x FROM " + HASH + " WHERE a = 'k2'",
+                                        "SELECT m.x FROM " + HASH + " WHERE a = 'k3'")
+                                .responses())
+                .containsExactly(
+                        Optional.of(item("m", map, "l", list)),
+                        Optional.of(Item.EMPTY),
+                        Optional.empty());
     }
 
     @Test

@@ -98,10 +98,6 @@ class TransactionRefusalsTest {
                 "Invalid UpdateExpression: An expression attribute value used in expression is not"
                         + " defined; attribute value: :v",
                 update(HASH, item("a", "k"), "SET x = :v"));
-        refused(
-                "ExpressionAttributeValues can only be specified when using expressions:"
-                        + " ConditionExpression is null",
-                TransactionRequests.withValues(put(HASH, item("a", "k")), ":v", "x"));
     }
 
     @Test

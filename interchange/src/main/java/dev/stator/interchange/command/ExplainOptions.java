@@ -203,12 +203,18 @@ public final class ExplainOptions {
                 explanation
                         .error()
                         .map(error -> "the request fails: " + error)
-                        .orElse(
-                                allowsAll(explanation)
-                                        ? "the request is allowed"
-                                        : "the request goes on, since denials are only logged"));
+                        .orElse(outcome(explanation)));
         return lines.stream()
                 .map(line -> line.replaceAll("\\p{Cc}", " "))
                 .collect(Collectors.joining("\n"));
+    }
+
+    private static String outcome(AccessExplanation explanation) {
+        if (allowsAll(explanation)) {
+            return "the request is allowed";
+        }
+        return explanation.actions().stream().anyMatch(it -> !isAllowed(it) && it.enforced())
+                ? "the request goes on without what is denied"
+                : "the request goes on, since denials are only logged";
     }
 }

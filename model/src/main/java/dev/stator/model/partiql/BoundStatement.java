@@ -4,9 +4,11 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.expression.Condition;
+import dev.stator.model.expression.KeyAttributes;
 import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.partiql.Statement.Returning;
 import dev.stator.model.partiql.Statement.Source;
+import dev.stator.model.table.KeyAttribute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +129,26 @@ public sealed interface BoundStatement {
     record Ordering(String attribute, boolean descending, Optional<String> misplaced) {}
 
     /** Creates an item. */
-    record Insert(Source source, Item item) implements BoundStatement {}
+    record Insert(Source source, Item item) implements BoundStatement {
+        /**
+         * Refuses an item without its key, in the words that hold outside of transactions.
+         *
+         * @throws ApiException (validation)
+         */
+        public void checkKey(KeyAttributes key) {
+            for (String name : key.names()) {
+                KeyAttribute attribute = key.attribute(name).orElseThrow();
+                AttributeValue value = item.get(name);
+                if (value == null) {
+                    throw ApiException.validation(
+                            "Key attribute should be present in the item: Key " + name);
+                }
+                if (!attribute.type().matches(value)) {
+                    throw KeyEquality.mismatch(attribute);
+                }
+            }
+        }
+    }
 
     /** Changes an item that there is. */
     record Update(

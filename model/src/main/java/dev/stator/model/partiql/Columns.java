@@ -86,6 +86,11 @@ public final class Columns {
         return new Projection(whole);
     }
 
+    /** Returns the columns inside their parents, as a SELECT in a transaction answers them. */
+    public Item inPlace(Item item) {
+        return new Projection(paths()).apply(item);
+    }
+
     /** The columns of an item, without those that it does not have. */
     public Item of(Item item) {
         AttributesBuilder row = new AttributesBuilder(paths.size());

@@ -84,9 +84,13 @@ record KeyEquality(KeyAttribute attribute, AttributeValue value) {
                             .formatted(attribute.name(), value.typeName()));
         }
         if (!attribute.type().matches(value)) {
-            throw ApiException.validation(
-                    "Key attribute's data type should match its data type in table's schema: Key "
-                            + attribute.name());
+            throw mismatch(attribute);
         }
+    }
+
+    static ApiException mismatch(KeyAttribute attribute) {
+        return ApiException.validation(
+                "Key attribute's data type should match its data type in table's schema: Key "
+                        + attribute.name());
     }
 }

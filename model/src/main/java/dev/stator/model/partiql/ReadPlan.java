@@ -1,5 +1,6 @@
 package dev.stator.model.partiql;
 
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -41,10 +42,11 @@ public final class ReadPlan {
      *
      * @param range of what is read
      * @param refusal what is answered by a page that has come to this, and to nothing before
+     * @param isWithheld whether it is passed over
      */
-    public record Read(KeyRange range, Optional<ApiError> refusal) {
+    public record Read(KeyRange range, Optional<ApiError> refusal, boolean isWithheld) {
         Read(KeyRange range) {
-            this(range, Optional.empty());
+            this(range, Optional.empty(), false);
         }
     }
 
@@ -138,18 +140,38 @@ public final class ReadPlan {
         sorted.sort(
                 (byPartition != null && byPartition.descending() ? byValue.reversed() : byValue)
                         .thenComparing(forward ? byRange : byRange.reversed()));
+        return new ReadPlan(readsOf(sorted, Map.of()), sorted, forward);
+    }
+
+    /**
+     * Returns this plan without the reads of some partition keys. The other reads keep their
+     * positions, and a denial follows them.
+     */
+    public ReadPlan withholding(Map<AttributeValue, ApiError> denials) {
+        if (denials.isEmpty()) {
+            return this;
+        }
+        if (branches.isEmpty()) {
+            throw new IllegalStateException("a scan has no partition keys to withhold");
+        }
+        return new ReadPlan(readsOf(branches, denials), branches, forward);
+    }
+
+    private static List<Read> readsOf(
+            List<KeyBranch> sorted, Map<AttributeValue, ApiError> denials) {
         List<Read> reads = new ArrayList<>(sorted.size());
-        Optional<ApiError> refusal = Optional.empty();
+        Optional<ApiError> refusal = denials.values().stream().findFirst();
         for (KeyBranch branch : sorted) {
+            boolean isDenied = denials.containsKey(branch.partition());
             if (branch.refusal().isPresent()) {
-                refusal = branch.refusal();
+                refusal = isDenied ? refusal : branch.refusal();
             } else if (!branch.range().isEmpty()) {
-                reads.add(new Read(branch.range()));
+                reads.add(new Read(branch.range(), Optional.empty(), isDenied));
             }
         }
         // The service answers what it can read first.
-        refusal.ifPresent(last -> reads.add(new Read(KeyRange.ALL, Optional.of(last))));
-        return new ReadPlan(reads, sorted, forward);
+        refusal.ifPresent(last -> reads.add(new Read(KeyRange.ALL, Optional.of(last), false)));
+        return reads;
     }
 
     /** An order by the partition key alone turns that of the sort key, as the service has it. */

@@ -102,15 +102,15 @@ final class ActionMembers {
                         Optional.empty(),
                         Optional.empty(),
                         onFailure),
-                new ExpressionAttributes(usedNames(), Optional.ofNullable(values)),
+                placeholders(),
                 isOneOfSeveral ? Optional.of(SEVERAL) : malformedItem.or(() -> malformedValue));
     }
 
     /** Those of an action without expressions the service passes over. */
-    private Optional<SequencedMap<String, String>> usedNames() {
+    private ExpressionAttributes placeholders() {
         return updateExpression == null && conditionExpression == null
-                ? Optional.empty()
-                : Optional.ofNullable(names);
+                ? new ExpressionAttributes(Optional.empty(), Optional.empty())
+                : new ExpressionAttributes(Optional.ofNullable(names), Optional.ofNullable(values));
     }
 
     private TransactedChange change(Item keyed) {

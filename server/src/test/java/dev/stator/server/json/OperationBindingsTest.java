@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
@@ -20,6 +21,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.CancellationReason;
 import dev.stator.model.key.XxHash64;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.ConditionKey;
@@ -53,10 +55,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the requests of {@code bindings.txt} in a router, for keys with policies. */
 class OperationBindingsTest {
@@ -165,11 +169,49 @@ class OperationBindingsTest {
                     new ApiError.AccessDenied(
                             "User: arn:aws:iam::111122223333:user/ada is not authorized to perform: %s on resource: %s with an explicit deny in an identity-based policy"
                                     .formatted(words[0], words[1]));
+            if (row.operation() == Operation.BATCH_EXECUTE_STATEMENT) {
+                continue; // The other statements run.
+            }
             for (boolean hasTables : List.of(true, false)) {
                 Run run = new Run(row, ALLOW_ALL + "," + statement("Deny", binding), hasTables);
 
-                assertThat(run.ends).as(binding).containsExactly(denied);
+                assertThat(run.firstDenials()).as(binding).containsExactly(denied);
                 assertThat(run.calls).as(binding).isEmpty();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM abc WHERE k = 1",
+                "SELECT * FROM abc.nope",
+                "SELECT * FROM sorted WHERE k = ?",
+                "DELETE FROM abc WHERE k = ?",
+                "DELETE FROM sorted WHERE k = ?",
+                "INSERT INTO num VALUE {`k`: ?}"
+            })
+    void aDeniedStatementAmongOthersTellsNothingOfItsTable(String text) {
+        String one =
+                "{'Statement':'%s','Parameters':[{'S':'a'}]}"
+                        .formatted(text.replace("`", "\\u0027"));
+        String select = "{'Statement':'SELECT * FROM def'}";
+        for (String statements : List.of(one + "," + one, one + "," + select)) {
+            for (Row row :
+                    List.of(
+                            new Row(
+                                    Operation.BATCH_EXECUTE_STATEMENT,
+                                    "{'Statements':[" + statements + "]}",
+                                    List.of()),
+                            new Row(
+                                    Operation.EXECUTE_TRANSACTION,
+                                    "{'TransactStatements':[" + statements + "]}",
+                                    List.of()))) {
+                String policy = statement("Allow", "sqs:SendMessage *");
+                Run run = new Run(row, policy, true);
+
+                assertThat(run.ends).hasSize(1).isEqualTo(new Run(row, policy, false).ends);
+                assertThat(run.calls).isEmpty();
             }
         }
     }
@@ -179,7 +221,7 @@ class OperationBindingsTest {
     void aKeyThatIsAllowedSomethingElseIsDenied(Row row) {
         Run run = new Run(row, statement("Allow", "sqs:SendMessage *"), true);
 
-        assertThat(run.ends)
+        assertThat(run.firstDenials())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         ApiError.AccessDenied.class,
@@ -317,6 +359,29 @@ class OperationBindingsTest {
                     calls.add(next);
                 }
             }
+        }
+
+        /** Returns the ends, of a batch or transaction of statements by its first denial. */
+        List<Object> firstDenials() {
+            return ends.stream().map(Run::firstDenial).toList();
+        }
+
+        private static Object firstDenial(Object end) {
+            Stream<String> messages =
+                    switch (end) {
+                        case BatchExecuteStatementResponse batch ->
+                                batch.responses().stream()
+                                        .flatMap(it -> it.error().stream())
+                                        .filter(it -> it.code().equals("AccessDenied"))
+                                        .map(BatchExecuteStatementResponse.Failure::message);
+                        case ApiError.TransactionCanceled canceled ->
+                                canceled.reasons().stream()
+                                        .filter(it ->
+                                                it.code() == CancellationReason.Code.ACCESS_DENIED)
+                                        .flatMap(it -> it.message().stream());
+                        default -> Stream.empty();
+                    };
+            return messages.<Object>map(ApiError.AccessDenied::new).findFirst().orElse(end);
         }
 
         @Override

@@ -75,6 +75,18 @@ public interface OperationContext {
     /** Binds a resource for which the request has condition keys of its own. */
     void bind(IamAction action, IamResource resource, RequestKeys keys);
 
+    /** A denied one of {@link RequestKeys#parts}. */
+    record Denial(RequestKeys part, ApiError error) {}
+
+    /**
+     * Hands over the denied parts in their order, once all bindings are decided. The operation must
+     * then neither call for them nor tell anything of their tables. It takes them after its last
+     * look-up: a denial that is not taken ends the request at its next call, answer or error.
+     */
+    default void takeDenials(Consumer<List<Denial>> then) {
+        then.accept(List.of());
+    }
+
     /**
      * Tells whether the first binding would still be allowed if its resource had this policy. A
      * Deny that is about other resources ends the request.

@@ -23,6 +23,22 @@ public interface RequestKeys {
      */
     @Nullable List<String> valuesOf(ConditionKey key, String tag, @Nullable TableDescriptor table);
 
+    /**
+     * Returns the parts that are authorized each alone, in place of the whole. The denial of a part
+     * goes to {@link OperationContext#takeDenials}. With no parts, a denial ends the request.
+     */
+    default List<? extends RequestKeys> parts(@Nullable TableDescriptor table) {
+        return List.of();
+    }
+
+    /**
+     * Returns other keys of the request that only a Deny is also tested against, or null. Stored
+     * Denies rely on them.
+     */
+    default @Nullable RequestKeys forDenies() {
+        return null;
+    }
+
     /** Returns these keys with one value for a key. */
     default RequestKeys with(ConditionKey changed, String value) {
         return (key, tag, table) -> key == changed ? List.of(value) : valuesOf(key, tag, table);

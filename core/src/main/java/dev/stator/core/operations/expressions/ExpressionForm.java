@@ -15,11 +15,7 @@ public final class ExpressionForm {
     private final List<String> expressions = new ArrayList<>(3);
     private final List<String> legacy = new ArrayList<>(3);
 
-    /** The parameters that can use values. */
-    private final List<String> valued = new ArrayList<>(2);
-
     private boolean hasValued;
-    private boolean namesMissing;
 
     /** Notes a parameter that holds an expression without values. */
     public ExpressionForm expression(String name, Optional<String> expression) {
@@ -31,7 +27,6 @@ public final class ExpressionForm {
 
     /** Notes a parameter that holds an expression which may use values. */
     public ExpressionForm valued(String name, Optional<String> expression) {
-        valued.add(name);
         hasValued |= expression.isPresent();
         return expression(name, expression);
     }
@@ -40,12 +35,6 @@ public final class ExpressionForm {
         if (parameter.isPresent()) {
             legacy.add(name);
         }
-        return this;
-    }
-
-    /** Says which expressions there could be, as transactions do. */
-    public ExpressionForm namingMissing() {
-        namesMissing = true;
         return this;
     }
 
@@ -69,12 +58,7 @@ public final class ExpressionForm {
         }
         if (attributes.values().isPresent() && !hasValued) {
             throw ApiException.validation(
-                    "ExpressionAttributeValues can only be specified when using expressions"
-                            + (namesMissing ? ": " + missing() : ""));
+                    "ExpressionAttributeValues can only be specified when using expressions");
         }
-    }
-
-    private String missing() {
-        return String.join(" and ", valued) + (valued.size() > 1 ? " are null" : " is null");
     }
 }

@@ -27,6 +27,7 @@ import dev.stator.model.expression.Condition;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,6 +39,7 @@ public final class ItemWrite {
     private final WriteReturns returns;
     private final WriteCost cost;
     private Function<Optional<Item>, ApiError> whenConditionFails = Refusal::conditionFailed;
+    private Consumer<Charge> whenFailureIsCharged = _ -> {};
 
     public ItemWrite(
             OperationContext context,
@@ -54,6 +56,12 @@ public final class ItemWrite {
     /** Makes a failed condition another error than that of a failed condition. */
     public ItemWrite failingWith(ApiError error) {
         whenConditionFails = item -> error;
+        return this;
+    }
+
+    /** Tells what a write costs that fails on its item, before its error. */
+    public ItemWrite chargingFailure(Consumer<Charge> charged) {
+        whenFailureIsCharged = charged;
         return this;
     }
 
@@ -153,10 +161,15 @@ public final class ItemWrite {
         switch (response) {
             case PartitionResponse.Written written -> written(key, change, written, then);
             case PartitionResponse.ConditionFailed(Optional<Item> item, int ignored) ->
-                    context.fail(whenConditionFails.apply(item));
-            case PartitionResponse.Refused(ApiError error, int ignored) -> context.fail(error);
+                    fail(response, whenConditionFails.apply(item));
+            case PartitionResponse.Refused(ApiError error, int ignored) -> fail(response, error);
             case PartitionResponse.Conflict _ -> context.fail(Refusal.TRANSACTION_CONFLICT);
         }
+    }
+
+    private void fail(PartitionResponse response, ApiError error) {
+        whenFailureIsCharged.accept(Charge.ofWrite(response, WriteKind.STANDARD));
+        context.fail(error);
     }
 
     private void written(

@@ -1,11 +1,11 @@
 package dev.stator.core.operations.statements;
 
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
-import dev.stator.core.operations.api.ConsumedCapacity;
 import dev.stator.core.operations.api.StatementText;
 import dev.stator.core.operations.context.BatchMember;
 import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.Denial;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -16,6 +16,7 @@ import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs up to 25 statements, each about one item and each by itself: all of them are reads, or all
  * are writes (API reference, BatchExecuteStatement). What is wrong with one of them is said in its
- * place; the others run. A policy that denies one of them refuses the batch.
+ * place, and so is its denial; the others run.
  */
 public final class BatchExecuteStatementOperation {
     private final BatchExecuteStatementRequest request;
@@ -43,9 +44,27 @@ public final class BatchExecuteStatementOperation {
         @Nullable ItemStatement item;
         @Nullable StatementResult result;
         @Nullable ApiError error;
+        @Nullable String tableName;
+
+        /** Whether it counts as a read or a write. One that fits no table does not. */
+        boolean counts;
 
         Member(StatementText text) {
             this.text = text;
+        }
+
+        void found(ItemStatement found) {
+            item = found;
+            tableName = found.reference().given();
+            counts = true;
+        }
+
+        /** Forgets what the table has told, so that the answer is the same without the table. */
+        void deny(ApiError denial) {
+            item = null;
+            error = denial;
+            tableName = Objects.requireNonNull(statement).source().table();
+            counts = true;
         }
     }
 
@@ -53,27 +72,24 @@ public final class BatchExecuteStatementOperation {
         BatchExecuteStatementOperation operation =
                 new BatchExecuteStatementOperation(request, context);
         operation.bind();
-        FanOut.run(operation.members.size(), operation::find, operation::runAll);
+        FanOut.run(
+                operation.members.size(),
+                operation::find,
+                () -> context.takeDenials(operation::runAll));
     }
 
     private void bind() {
-        Set<Boolean> kinds = new HashSet<>();
         for (StatementText text : request.statements()) {
             Member member = new Member(text);
             members.add(member);
             try {
                 BoundStatement statement =
                         ExecuteStatementOperation.bind(text, Statement::parseAlone);
-                kinds.add(statement instanceof BoundStatement.Select);
-                StatementAccess.bind(statement, text, context);
+                StatementAccess.bind(statement, text, members.size() - 1, context);
                 member.statement = statement;
             } catch (ApiException refused) {
                 member.error = refused.error();
             }
-        }
-        if (kinds.size() > 1) {
-            throw ApiException.validation(
-                    "Read and write requests together in the same batch is not supported.");
         }
     }
 
@@ -94,7 +110,8 @@ public final class BatchExecuteStatementOperation {
                                 member.text.consistentRead(),
                                 of,
                                 planned -> {
-                                    member.item = planned.ofOneItem().orElseThrow(this::needsKey);
+                                    member.counts = true;
+                                    member.found(planned.ofOneItem().orElseThrow(this::needsKey));
                                     whenDone.run();
                                 });
                 default ->
@@ -102,7 +119,7 @@ public final class BatchExecuteStatementOperation {
                                 statement,
                                 of,
                                 found -> {
-                                    member.item = found;
+                                    member.found(found);
                                     whenDone.run();
                                 });
             }
@@ -125,13 +142,29 @@ public final class BatchExecuteStatementOperation {
                 });
     }
 
-    private void runAll() {
-        if (repeatsItems()) {
-            // Not thrown: that would only end the member whose answer came last.
+    private void runAll(List<Denial> denials) {
+        StatementAccess.byPosition(denials)
+                .forEach((position, denial) -> members.get(position).deny(denial));
+        // The errors are not thrown: that would only end the member whose answer came last.
+        if (mixesReadsAndWrites()) {
+            context.fail(
+                    new ApiError.Validation(
+                            "Read and write requests together in the same batch is not supported."));
+        } else if (repeatsItems()) {
             context.fail(new ApiError.Validation(Messages.DUPLICATE_KEYS));
         } else {
             FanOut.run(members.size(), this::run, this::answer);
         }
+    }
+
+    private boolean mixesReadsAndWrites() {
+        Set<Boolean> kinds = new HashSet<>();
+        for (Member member : members) {
+            if (member.counts) {
+                kinds.add(member.statement instanceof BoundStatement.Select);
+            }
+        }
+        return kinds.size() > 1;
     }
 
     private boolean repeatsItems() {
@@ -169,16 +202,20 @@ public final class BatchExecuteStatementOperation {
 
     private void answer() {
         List<BatchExecuteStatementResponse.Of> responses = new ArrayList<>(members.size());
-        List<ConsumedCapacity> consumed = new ArrayList<>();
+        BatchCapacity consumed = new BatchCapacity();
         for (Member member : members) {
             Optional<StatementResult> result = Optional.ofNullable(member.result);
             responses.add(
                     new BatchExecuteStatementResponse.Of(
                             Optional.ofNullable(member.error).map(StatementErrors::of),
-                            Optional.ofNullable(member.item).map(item -> item.reference().given()),
+                            Optional.ofNullable(member.tableName),
                             result.flatMap(of -> of.items().stream().findFirst())));
             result.flatMap(StatementResult::consumedCapacity).ifPresent(consumed::add);
+            ItemStatement item = member.item;
+            if (item != null) {
+                consumed.addFailed(item.reference().given(), item.failedUnits());
+            }
         }
-        context.answer(new BatchExecuteStatementResponse(responses, consumed));
+        context.answer(new BatchExecuteStatementResponse(responses, consumed.report()));
     }
 }

@@ -26,7 +26,7 @@ public final class ExecuteStatementOperation {
 
     public static void start(ExecuteStatementRequest request, OperationContext context) {
         BoundStatement bound = bind(request.statement(), Statement::parseAlone);
-        StatementAccess.bind(bound, request.statement(), context);
+        StatementAccess.bind(bound, request.statement(), 0, context);
         new ExecuteStatementOperation(request, context).run(bound);
     }
 
@@ -74,7 +74,7 @@ public final class ExecuteStatementOperation {
                 new ExecuteStatementResponse(
                         result.items(),
                         result.next().map(next -> next.encode(binding)),
-                        result.next().flatMap(NextToken::lastKey),
+                        result.lastKey(),
                         result.consumedCapacity()));
     }
 }

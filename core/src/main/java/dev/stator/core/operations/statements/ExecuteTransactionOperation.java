@@ -25,8 +25,10 @@ import dev.stator.model.partiql.Columns;
 import dev.stator.model.partiql.Statement;
 import dev.stator.model.table.TableDescriptor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -38,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What is wrong with a statement is the answer, with its number; only where the table of one is
  * missing, or the key of one does not fit its table, the transaction is cancelled. The former is
- * looked for in all statements first, but in those whose table is missing.
+ * looked for in all statements first, but in those whose table is missing. A denied statement
+ * cancels the transaction before any check that needs a table.
  */
 public final class ExecuteTransactionOperation {
     private static final long MAX_PAYLOAD_BYTES = 4L * 1_024 * 1_024;
@@ -70,8 +73,9 @@ public final class ExecuteTransactionOperation {
     public static void start(ExecuteTransactionRequest request, OperationContext context) {
         ExecuteTransactionOperation operation = new ExecuteTransactionOperation(request, context);
         operation.check();
-        for (Element element : operation.elements) {
-            StatementAccess.bind(element.statement, element.text, context);
+        for (int i = 0; i < operation.elements.size(); i++) {
+            Element element = operation.elements.get(i);
+            StatementAccess.bind(element.statement, element.text, i, context);
         }
         operation.findTables(0);
     }
@@ -122,7 +126,10 @@ public final class ExecuteTransactionOperation {
 
     private void findTables(int index) {
         if (index == elements.size()) {
-            bind();
+            context.takeDenials(denials -> {
+                refuseDenied(StatementAccess.byPosition(denials));
+                bind();
+            });
             return;
         }
         Element element = elements.get(index);
@@ -133,6 +140,17 @@ public final class ExecuteTransactionOperation {
                     element.table = found.filter(TableDescriptor::servesItems).orElse(null);
                     findTables(index + 1);
                 });
+    }
+
+    private void refuseDenied(Map<Integer, ApiError> denials) {
+        if (denials.isEmpty()) {
+            return;
+        }
+        List<CancellationReason> reasons =
+                new ArrayList<>(Collections.nCopies(elements.size(), CancellationReason.NONE));
+        denials.forEach((position, denial) ->
+                reasons.set(position, CancellationReason.of(Code.ACCESS_DENIED, denial.message())));
+        throw new ApiException(Cancellation.of(reasons));
     }
 
     private void bind() {
@@ -188,7 +206,7 @@ public final class ExecuteTransactionOperation {
         List<Optional<Item>> rows = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             Optional<Columns> listed = columns.get(i);
-            rows.add(items.get(i).map(item -> listed.map(of -> of.of(item)).orElse(item)));
+            rows.add(items.get(i).map(item -> listed.map(of -> of.inPlace(item)).orElse(item)));
         }
         return rows;
     }

@@ -47,6 +47,7 @@ final class ItemStatement {
     private final TableDescriptor table;
     private final Item key;
     private final Action action;
+    private double failedUnits;
 
     private ItemStatement(
             TableReference reference, TableDescriptor table, Item key, Action action) {
@@ -99,6 +100,11 @@ final class ItemStatement {
         return reference;
     }
 
+    /** Returns the write units that it has consumed if it has failed on its item, else zero. */
+    double failedUnits() {
+        return failedUnits;
+    }
+
     /** The read of the item with a key. */
     static ItemStatement read(
             TableReference reference, TableDescriptor table, Item key, Optional<Columns> columns) {
@@ -131,6 +137,9 @@ final class ItemStatement {
             BoundStatement statement, TableReference reference, TableDescriptor table) {
         if (statement.source().index().isPresent()) {
             throw ApiException.validation("This operation is not supported on an index");
+        }
+        if (statement instanceof BoundStatement.Insert insert) {
+            insert.checkKey(KeyAttributes.of(table.key()));
         }
         Optional<KeyEqualities> where =
                 split(
@@ -350,7 +359,9 @@ final class ItemStatement {
                         write.returned(),
                         manner.returnConsumedCapacity(),
                         ReturnItemCollectionMetrics.NONE);
-        ItemWrite itemWrite = new ItemWrite(context, reference, table, returns);
+        ItemWrite itemWrite =
+                new ItemWrite(context, reference, table, returns)
+                        .chargingFailure(charge -> failedUnits = charge.units());
         if (write.change() instanceof Change.Put) {
             itemWrite.failingWith(DUPLICATE);
         }

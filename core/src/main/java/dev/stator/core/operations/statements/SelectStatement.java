@@ -35,6 +35,7 @@ import java.util.function.Consumer;
  * A SELECT: of one item where its WHERE clause is the key of one, of parts of item collections
  * where it names partition keys, else of a whole table or index (developer guide, "PartiQL select
  * statements for DynamoDB"). The parts are read one after the other, up to the bounds of one page.
+ * Those of denied partition keys are left out, and the page after the last one is denied.
  */
 final class SelectStatement {
     /** Of the parts that a statement comes to; the next page goes on with the others. */
@@ -137,7 +138,10 @@ final class SelectStatement {
         target.entries().ifPresent(this::checkFilter);
         NextToken start = page.start().orElse(NextToken.START);
         checkStart(start);
-        new Reading(page, then).read(start);
+        context.takeDenials(denials -> {
+            ReadPlan allowed = plan.withholding(StatementAccess.byPartition(denials));
+            new Reading(page, allowed.reads(), then).read(start);
+        });
     }
 
     private void checkFilter(IndexEntries entries) {
@@ -148,8 +152,7 @@ final class SelectStatement {
     }
 
     private void checkStart(NextToken start) {
-        boolean isFirst = start.equals(NextToken.START);
-        if (!isFirst && start.read() >= plan.reads().size()) {
+        if (start.read() > plan.reads().size()) { // A denial may follow the last read.
             throw NextToken.invalid();
         }
         start.lastKey()
@@ -164,28 +167,35 @@ final class SelectStatement {
     /** One page, being read. */
     private final class Reading {
         private final Page page;
+        private final List<ReadPlan.Read> parts;
         private final Consumer<StatementResult> then;
         private final List<Item> items = new ArrayList<>();
         private int evaluated;
         private long evaluatedBytes;
         private int reads;
+        private Optional<Item> lastKey = Optional.empty();
         private ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
 
-        Reading(Page page, Consumer<StatementResult> then) {
+        Reading(Page page, List<ReadPlan.Read> parts, Consumer<StatementResult> then) {
             this.page = page;
+            this.parts = parts;
             this.then = then;
         }
 
         void read(NextToken from) {
-            if (from.read() >= plan.reads().size()) {
+            if (from.read() >= parts.size()) {
                 finish(Optional.empty());
+                return;
+            }
+            ReadPlan.Read part = parts.get(from.read());
+            if (part.isWithheld()) {
+                read(new NextToken(from.read() + 1, Optional.empty()));
                 return;
             }
             if (isFull() || reads == READS_PER_PAGE_MAX) {
                 finish(Optional.of(from));
                 return;
             }
-            ReadPlan.Read part = plan.reads().get(from.read());
             if (part.refusal().isPresent()) {
                 if (reads == 0) {
                     throw new ApiException(part.refusal().get());
@@ -201,7 +211,7 @@ final class SelectStatement {
                     new ReadExpressions(where, select.columns().map(Columns::projection), false);
             RangeAnswer answer =
                     new RangeAnswer(context, reference, target, read.build(), expressions);
-            if (from.lastKey().isPresent() && from.read() + 1 < plan.reads().size()) {
+            if (from.lastKey().isPresent() && from.read() + 1 < parts.size()) {
                 // The empty rest of a part costs nothing beside another part.
                 answer = answer.freeIfEmpty();
             }
@@ -215,6 +225,7 @@ final class SelectStatement {
 
         private void add(NextToken from, ReadPlan.Read part, RangeAnswer.Result result) {
             ReadPage read = result.page();
+            lastKey = read.lastKey();
             evaluated += read.evaluatedCount();
             evaluatedBytes += read.evaluatedBytes();
             consumed = consumed.plus(result.consumed());
@@ -235,6 +246,7 @@ final class SelectStatement {
                     new StatementResult(
                             items,
                             next,
+                            next.isPresent() ? lastKey : Optional.empty(),
                             CapacityReport.of(page.returnConsumedCapacity(), consumed)));
         }
     }

@@ -9,6 +9,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.expressions.Projections;
 import dev.stator.core.operations.expressions.ScalarKeys;
+import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.table.TableDescriptor;
@@ -90,7 +91,12 @@ public final class TransactGetItemsOperation {
                 done ->
                         context.answer(
                                 new TransactGetItemsResponse(
-                                        done.consumedCapacity(), done.items())));
+                                        done.consumedCapacity(), withAttributes(done.items()))));
+    }
+
+    /** An item of which a projection leaves nothing is told like one that is not there. */
+    private static List<Optional<Item>> withAttributes(List<Optional<Item>> items) {
+        return items.stream().map(read -> read.filter(item -> !item.isEmpty())).toList();
     }
 
     private static BoundRead bind(Element element, TableDescriptor table) {

@@ -118,7 +118,7 @@ public final class TransactWriteItemsOperation {
                 action.change() instanceof TransactedChange.Update update
                         ? Optional.of(update.updateExpression())
                         : Optional.empty();
-        ExpressionForm form = new ExpressionForm().namingMissing();
+        ExpressionForm form = new ExpressionForm();
         if (updateExpression.isPresent()) {
             form.valued("UpdateExpression", updateExpression);
         }

@@ -43,8 +43,7 @@ public final class TransactedReads {
     /**
      * What the response says.
      *
-     * @param items in the order of the reads; empty where there is none, or nothing of it was asked
-     *     for
+     * @param items in the order of the reads; empty where there is none
      */
     public record Done(List<Optional<Item>> items, List<ConsumedCapacity> consumedCapacity) {}
 
@@ -104,8 +103,7 @@ public final class TransactedReads {
         long bytes = 0;
         for (int i = 0; i < got.size(); i++) {
             ReadOutcome.Got read = got.get(i);
-            // An item of which a projection leaves nothing is told like one that is not there.
-            items.add(read.item().filter(item -> !item.isEmpty()));
+            items.add(read.item());
             bytes += read.sizeBytes();
             consumed.add(
                     CapacityReport.ofRead(

@@ -105,8 +105,8 @@ public final class TransactedWrites {
             case WriteOutcome.TokenMismatch() ->
                     context.fail(
                             new ApiError.IdempotentParameterMismatch(
-                                    "The request uses the same client token as a previous, but"
-                                            + " non-identical request."));
+                                    "Specified idempotent token was used with different request"
+                                            + " parameters within the idempotency window"));
             case WriteOutcome.InProgress() ->
                     context.fail(
                             new ApiError.TransactionInProgress(
