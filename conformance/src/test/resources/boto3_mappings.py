@@ -93,7 +93,7 @@ for wrong in (dict(FunctionName="of-bob"), dict(FilterCriteria={"Filters": [{"Pa
 paused = ada.update_event_source_mapping(
     UUID=uuid, Enabled=False, FilterCriteria={}, DestinationConfig={"OnFailure": {"Destination": ""}})
 check((paused["State"], paused["BatchSize"]), ("Disabling", 7))
-check({"FilterCriteria", "DestinationConfig"} & set(paused), set())
+check((paused.get("FilterCriteria"), paused["DestinationConfig"]), (None, {"OnFailure": {}}))
 await_that(lambda: ada.get_event_source_mapping(UUID=uuid)["State"] == "Disabled")
 check(ada.delete_event_source_mapping(UUID=uuid)["State"], "Deleting")
 await_that(lambda: error_of(ada.get_event_source_mapping, UUID=uuid) == MISSING)

@@ -88,6 +88,27 @@ credentials:
           - Effect: Allow
             Action: ["lambda:InvokeFunction", "dynamodb:*"]
             Resource: ["arn:aws:lambda:*:*:function:mine", "arn:aws:dynamodb:*:*:table/games/stream/*"]
+  # Restores into any table but those of production, and imports one object.
+  - accessKeyId: restorer
+    secretAccessKey: secret
+    account: "111111111111"
+    user: restorer
+    policies:
+      - Version: "2012-10-17"
+        Statement:
+          - Effect: Allow
+            Action: "dynamodb:Restore*"
+            Resource: "arn:aws:dynamodb:*:*:table/games*"
+          - Effect: Allow
+            Action: ["dynamodb:*Item", "dynamodb:Query", "dynamodb:Scan", "dynamodb:ImportTable"]
+            Resource: "arn:aws:dynamodb:*:*:table/*-copy"
+          - Effect: Allow
+            Action: ["s3:ListBucket", "s3:GetObject"]
+            Resource: ["arn:aws:s3:::out", "arn:aws:s3:::out/one", "arn:aws:s3:::out/two"]
+          - Effect: Deny
+            Action: ["dynamodb:Restore*", "s3:GetObject"]
+            Resource: ["arn:aws:dynamodb:*:*:table/prod-*", "arn:aws:s3:::out/two.old"]
+          - {Effect: Deny, Action: "dynamodb:DescribeEndpoints", Resource: "*"}
   # Has one region.
   - accessKeyId: eastern
     secretAccessKey: secret

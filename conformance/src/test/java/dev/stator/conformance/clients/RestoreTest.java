@@ -419,6 +419,14 @@ class RestoreTest {
                 request -> request.globalSecondaryIndexOverride(global("other", "day").build()));
         assertRefused(
                 invalid,
+                "WarmThroughput is not supported",
+                request ->
+                        request.globalSecondaryIndexOverride(
+                                global("byColour", "colour")
+                                        .warmThroughput(warm -> warm.readUnitsPerSecond(24_000L))
+                                        .build()));
+        assertRefused(
+                invalid,
                 "Duplicate index name: byColour",
                 request -> request.localSecondaryIndexOverride(local("byColour")));
         assertRefused(

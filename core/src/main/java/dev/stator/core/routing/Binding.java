@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.RequestKeys;
 import dev.stator.core.operations.context.TableReference;
+import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import java.util.Optional;
@@ -26,6 +27,12 @@ record Binding(IamAction action, IamResource resource, RequestKeys keys) {
 
     Binding with(RequestKeys other) {
         return new Binding(action, resource, other);
+    }
+
+    boolean passes(Decision decision) {
+        return action.needsAllow()
+                ? decision.allows()
+                : decision.effect() != Decision.Effect.EXPLICIT_DENY;
     }
 
     Optional<String> streamLabel() {

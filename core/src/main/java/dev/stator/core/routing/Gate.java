@@ -190,13 +190,13 @@ final class Gate {
             Verdict deny = denyByOtherKeys(binding, resource);
             if (parts.isEmpty()) {
                 Verdict verdict = judge(binding, resource).unless(deny);
-                if (report(verdict) && denial == null) {
+                if (report(binding, verdict) && denial == null) {
                     denial = errorOf(binding, verdict);
                 }
             }
             for (RequestKeys part : parts) {
                 Verdict verdict = judge(binding.with(part), resource).unless(deny);
-                if (report(verdict)) {
+                if (report(binding, verdict)) {
                     ofParts.add(new Denial(part, errorOf(binding, verdict)));
                 }
             }
@@ -221,22 +221,32 @@ final class Gate {
     }
 
     /** Tells the requester of a decision, and returns whether it is a denial that is enforced. */
-    private boolean report(Verdict verdict) {
+    private boolean report(Binding binding, Verdict verdict) {
         Decision decision = verdict.decision();
-        boolean isEnforced =
-                decision.allows()
-                        || request.operation().isForOperators()
-                        || principal.session() != null
-                        || !policies.authorizer().onlyLogs().test(request.caller().accessKeyId());
+        if (!decision.allows() && binding.passes(decision)) {
+            return false; // No statement has decided, and none had to.
+        }
+        boolean isEnforced = decision.allows() || enforces();
         request.decided(verdict.asked(), decision, isEnforced);
         return !decision.allows() && isEnforced;
+    }
+
+    private boolean enforces() {
+        return request.operation().isForOperators()
+                || principal.session() != null
+                || !policies.authorizer().onlyLogs().test(request.caller().accessKeyId());
+    }
+
+    /** See {@link GatedContext#wouldRefuse}. */
+    boolean wouldRefuse(Binding binding) {
+        return enforces() && !judge(binding, Resource.NONE).decision().allows();
     }
 
     /** Whom a missing table would be denied to must not learn that this one exists. */
     private ApiError errorOf(Binding binding, Verdict denied) {
         Verdict ifMissing =
                 judge(binding, Resource.NONE).unless(denyByOtherKeys(binding, Resource.NONE));
-        Verdict told = ifMissing.decision().allows() ? denied : ifMissing;
+        Verdict told = binding.passes(ifMissing.decision()) ? denied : ifMissing;
         return new ApiError.AccessDenied(told.decision().denial(denied.asked()));
     }
 

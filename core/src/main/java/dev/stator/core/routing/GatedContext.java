@@ -173,6 +173,11 @@ abstract class GatedContext extends BindingContext {
         }
     }
 
+    @Override
+    public final boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
+        return isRestricted && gate().wouldRefuse(new Binding(action, objects, RequestKeys.NONE));
+    }
+
     final boolean awaitsPolicy() {
         return gate != null && gate.isWaiting();
     }

@@ -134,4 +134,20 @@ public sealed interface TransferSpec {
             return new Import(path, format, compression, delimiter, headers, Optional.empty());
         }
     }
+
+    /** An import that may only read the object whose key is its prefix, and fails at any other. */
+    @Tag(
+            value = {3, 4},
+            since = 11)
+    record ObjectImport(Import asked) implements TransferSpec {
+        @Override
+        public BucketPath path() {
+            return asked.path();
+        }
+
+        @Override
+        public Format format() {
+            return asked.format();
+        }
+    }
 }

@@ -56,6 +56,9 @@ final class MappingItems {
             case FailureDestination.Queue(String arn) -> map.put("queue", value(arn));
             case null -> {}
         }
+        if (settings.asksForMetrics()) {
+            map.put("metrics", new AttributeValue.Bool(true));
+        }
         map.put("tags", tags.toMap());
         map.put("created", value(stored.createdAtMillis()));
         map.put("modified", value(stored.modifiedAtMillis()));
@@ -124,7 +127,8 @@ final class MappingItems {
                         .toList(),
                 optionalText(map, "bucket")
                         .<FailureDestination>map(FailureDestination.Bucket::new)
-                        .or(() -> optionalText(map, "queue").map(FailureDestination.Queue::new)));
+                        .or(() -> optionalText(map, "queue").map(FailureDestination.Queue::new)),
+                map.get("metrics") != null);
     }
 
     private static MappingProgress progress(Item map) {

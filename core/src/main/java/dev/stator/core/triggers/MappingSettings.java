@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param retriesMax or {@link #UNLIMITED}
  * @param filterPatterns a record passes if any matches, or if there is none
  * @param failureDestination gets the batches that are given up
+ * @param asksForMetrics is only shown again, since every mapping has metrics
  */
 public record MappingSettings(
         String functionName,
@@ -23,7 +24,8 @@ public record MappingSettings(
         boolean bisects,
         boolean reportsItemFailures,
         List<String> filterPatterns,
-        Optional<FailureDestination> failureDestination) {
+        Optional<FailureDestination> failureDestination,
+        boolean asksForMetrics) {
     public static final int UNLIMITED = -1;
 
     /** What a batch is left of its maximum age, to get its turn at the function. */

@@ -208,6 +208,15 @@ public final class FeatureLevel {
     /** The failure destination of a mapping can be a queue. */
     public static final int FAILURE_QUEUES = 11;
 
+    /** A mapping's item holds its MetricsConfig. */
+    public static final int MAPPING_METRICS = 11;
+
+    /** Auto-admin lists the newest stream of a table first. */
+    public static final int NEWEST_STREAM_FIRST = 11;
+
+    /** An import can be confined to one object. */
+    public static final int OBJECT_IMPORTS = 11;
+
     /**
      * A mapping's item holds its retries and when it last discarded records, and routers hand
      * functions to each other.

@@ -83,7 +83,8 @@ class MappingOperationsTest {
                 Optional.empty(),
                 Optional.empty(),
                 given(pattern).map(List::of),
-                given(destination));
+                given(destination),
+                Optional.empty());
     }
 
     private static Optional<String> given(String text) {
@@ -222,7 +223,8 @@ class MappingOperationsTest {
                         Optional.of(true),
                         Optional.of(false),
                         Optional.of(List.of("x", "y")),
-                        Optional.of("arn:aws:s3:::failed"));
+                        Optional.of("arn:aws:s3:::failed"),
+                        Optional.of(true));
 
         StoredMapping made = run(creation(stream, all));
 
@@ -240,7 +242,66 @@ class MappingOperationsTest {
                                 true,
                                 false,
                                 List.of("x", "y"),
-                                Optional.of(new FailureDestination.Bucket("failed"))));
+                                Optional.of(new FailureDestination.Bucket("failed")),
+                                true));
+    }
+
+    private static SettingsChange ofAge(int seconds, String pattern, boolean asksForMetrics) {
+        return new SettingsChange(
+                Optional.of("f"),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(seconds),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(List.of(pattern)),
+                Optional.empty(),
+                Optional.of(asksForMetrics));
+    }
+
+    @Test
+    void aStoredMappingKeepsWhatANewOneIsRefused() {
+        assertThat(cluster.refuse(creation(stream, ofAge(59, "x", false))).message())
+                .contains("at least 60");
+        String uuid = create("f");
+        write(uuid, "SET #mapping.#recordAgeSeconds = :v", ConsumerTable.value(30));
+        write(
+                uuid,
+                "SET #mapping.#filters = :v",
+                new AttributeValue.L(List.of(ConsumerTable.value("bad"))));
+
+        run(new MappingRequest.Update(uuid, ofAge(30, "bad", false)));
+
+        assertThat(
+                        cluster.refuse(new MappingRequest.Update(uuid, ofAge(0, "bad", false)))
+                                .message())
+                .contains("at least 60");
+    }
+
+    @Test
+    void metricsAreStoredOnlyAtTheirFeatureLevel() {
+        cluster.featureLevel = FeatureLevel.MAPPING_METRICS - 1;
+
+        assertThat(cluster.refuse(creation(stream, ofAge(60, "x", true))).message())
+                .contains("level 11");
+        run(creation(stream, ofAge(60, "x", false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "function:two, two",
+        "function:two:live, two:live",
+        "function, function",
+        "123456789012:two, two",
+        "eu-stator-1:function:two, two",
+        "two:$LATEST.PUBLISHED, two:$LATEST.PUBLISHED",
+        LAMBDA + "function:function:two, function:two"
+    })
+    void eachPartBeforeAFunctionsNameIsOptional(String given, String name) {
+        assertThat(get(create(given)).mapping().settings().functionName()).isEqualTo(name);
     }
 
     @Test

@@ -15,10 +15,12 @@ import dev.stator.core.routing.Overload;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.VectorSearch;
 import dev.stator.core.wire.VectorSearch.Rank;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.DistanceFunction;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +69,25 @@ class SearchVectorsTest {
                         Optional.empty(),
                         Optional.of(new VectorSearch.Ranking(List.of(best), next))),
                 Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10400, not in SearchSchema", "10500, exceeded the maximum allowed size"})
+    void eachUseOfAValueCountsTowardTheSizeOfTheCondition(int valueBytes, String refusal) {
+        var values = new LinkedHashMap<String, AttributeValue>();
+        values.put(":v", new AttributeValue.S("x".repeat(valueBytes)));
+        var request =
+                new SearchVectorsRequest(
+                        "vectors",
+                        "near",
+                        List.of(TestItems.value(0)),
+                        1,
+                        Optional.of("b IN (:v" + ",:v".repeat(99) + ")"),
+                        ReadProjection.NONE,
+                        new ExpressionAttributes(Optional.empty(), Optional.of(values)),
+                        ReturnConsumedCapacity.NONE);
+
+        assertThat(cluster.refuse(request).message()).contains(refusal);
     }
 
     @Test

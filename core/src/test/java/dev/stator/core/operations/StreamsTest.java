@@ -526,7 +526,17 @@ class StreamsTest {
         assertThat(second.streams())
                 .extracting(ListStreamsResponse.Stream::streamArn)
                 .containsExactly(arns.getLast());
-        assertThat(second.lastEvaluatedStreamArn()).isEmpty();
+        assertThat(list(Optional.empty(), second.lastEvaluatedStreamArn()))
+                .isEqualTo(new ListStreamsResponse(List.of(), Optional.empty()));
+        assertThat(
+                        list(
+                                Optional.empty(),
+                                Optional.of(arns.getFirst().replace(":aws:", ":aws-cn:"))))
+                .isEqualTo(second);
+        var ofOtherTable =
+                new ListStreamsRequest(Optional.of("two"), first.lastEvaluatedStreamArn(), 1);
+        assertThat(cluster.refuse(ofOtherTable).message())
+                .endsWith("ExclusiveStartStreamArn provided is invalid: " + arns.getFirst());
         assertThat(list(Optional.of("two"), Optional.empty()).streams())
                 .isEqualTo(second.streams());
         assertThat(list(Optional.of("none"), Optional.empty()).streams()).isEmpty();

@@ -118,7 +118,8 @@ abstract class TriggerFixture {
                     passesOddOnly ? List.of("odd") : List.of(),
                     hasBucket
                             ? Optional.of(new FailureDestination.Bucket("bucket"))
-                            : Optional.empty());
+                            : Optional.empty(),
+                    false);
         }
     }
 

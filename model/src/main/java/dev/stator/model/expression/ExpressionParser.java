@@ -1,5 +1,6 @@
 package dev.stator.model.expression;
 
+import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 
 /**
@@ -39,8 +40,8 @@ public final class ExpressionParser {
             String expression, ExpressionContext context) {
         return new SearchCondition(
                 ConditionParser.parse(
-                        new ExpressionReader(
-                                ExpressionKind.SEARCH_CONDITION, expression, context)));
+                        new ExpressionReader(ExpressionKind.SEARCH_CONDITION, expression, context)),
+                Utf8.length(expression));
     }
 
     /** Parses a ProjectionExpression. */

@@ -1,6 +1,7 @@
 package dev.stator.model.expression;
 
 import dev.stator.model.AttributeValue;
+import dev.stator.model.ItemSize;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -106,12 +107,27 @@ final class KeyConditionBinder {
             }
         }
         requireWholePartition(partition);
+        if (bytesOf(partition) > KeySchema.MAX_PARTITION_KEY_BYTES) {
+            throw ApiException.validation(
+                    Messages.INVALID_PARAMETERS
+                            + "Aggregated size of all hash keys has exceeded the size limit of 2048 bytes");
+        }
         List<OnAttribute> sort = conditionsOn(key.sort(), false);
         if (partition.size() + sort.size() < clauses.size()) {
             throw ApiException.validation(Messages.missingKeyCondition(firstWithout(sort)));
         }
         requirePrefix(sort);
+        if (bytesOf(sort) > KeySchema.MAX_SORT_KEY_BYTES) {
+            throw ApiException.validation(Messages.SORT_KEY_TOO_LONG);
+        }
         return new KeyCondition(partition, sort);
+    }
+
+    /** A BETWEEN counts with its larger bound. */
+    private static int bytesOf(List<? extends OnAttribute> conditions) {
+        return conditions.stream()
+                .mapToInt(each -> each.values().stream().mapToInt(ItemSize::of).max().orElse(0))
+                .sum();
     }
 
     private List<OnAttribute> conditionsOn(List<KeyAttribute> attributes, boolean isPartition) {

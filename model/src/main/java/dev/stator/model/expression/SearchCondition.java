@@ -1,6 +1,8 @@
 package dev.stator.model.expression;
 
 import dev.stator.model.AttributeValue;
+import dev.stator.model.ItemSize;
+import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.ScalarType;
@@ -15,10 +17,18 @@ import java.util.Optional;
  */
 public final class SearchCondition {
     private static final int TERMS_MAX = 50;
+
+    /** Bounds the text together with each use of a name or a value. */
+    private static final int BYTES_MAX = 1 << 20;
+
     private static final String NAME = "SearchConditionExpression ";
 
     /** One operator on one attribute. */
     private record Term(String attribute, String operator, List<AttributeValue> values) {
+        long sizeBytes() {
+            return Utf8.length(attribute) + values.stream().mapToLong(ItemSize::of).sum();
+        }
+
         boolean needsNumbers() {
             return List.of("<", "<=", ">", ">=", "BETWEEN").contains(operator);
         }
@@ -32,7 +42,7 @@ public final class SearchCondition {
     /** The conditions that all must hold. */
     private final List<Condition> conjuncts = new ArrayList<>();
 
-    SearchCondition(Condition condition) {
+    SearchCondition(Condition condition, int textBytes) {
         addTerms(condition);
         addConjuncts(condition);
         if (terms.size() > TERMS_MAX) {
@@ -40,11 +50,14 @@ public final class SearchCondition {
                     "The expression contains too many conditions; number of conditions: %s, maximum: %s"
                             .formatted(terms.size(), TERMS_MAX));
         }
+        if (textBytes + terms.stream().mapToLong(Term::sizeBytes).sum() > BYTES_MAX) {
+            throw invalid("Expression size has exceeded the maximum allowed size;");
+        }
     }
 
     /** Returns the condition of a search that has no expression. */
     public static SearchCondition none() {
-        return new SearchCondition(new Condition.And(List.of()));
+        return new SearchCondition(new Condition.And(List.of()), 0);
     }
 
     private void addConjuncts(Condition condition) {

@@ -22,6 +22,7 @@ import dev.stator.model.table.ScalarType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -209,6 +210,29 @@ class KeyConditionTest {
                                 + " secondary index key is not supported. The AttributeValue for a key"
                                 + " attribute cannot contain an empty binary value. IndexName: by-k,"
                                 + " IndexKey: k");
+    }
+
+    private static KeyCondition ofSizes(int h2Bytes, int highBytes) {
+        return new UnboundKeyCondition(
+                        UnboundKeyCondition.Form.EXPRESSION,
+                        Stream.<KeyCondition.OnAttribute>of(
+                                        new Equal("h1", s("x".repeat(1_024))),
+                                        new Equal("h2", s("x".repeat(h2Bytes))),
+                                        new Equal("a", s("x".repeat(600))),
+                                        new KeyCondition.Between(
+                                                "b", s("a".repeat(400)), s("b".repeat(highBytes))))
+                                .map(UnboundKeyCondition.Clause::of)
+                                .toList())
+                .bindTo(SIX_ATTRIBUTES);
+    }
+
+    @Test
+    void theAttributesOfAKeyShareItsSizeLimit() {
+        assertThat(ofSizes(1_024, 424).sort()).hasSize(2);
+        assertThat(catchThrowableOfType(ApiException.class, () -> ofSizes(1_025, 425)))
+                .hasMessageContaining("Aggregated size of all hash keys");
+        assertThat(catchThrowableOfType(ApiException.class, () -> ofSizes(1_024, 425)))
+                .hasMessageContaining("Aggregated size of all range keys");
     }
 
     @Test

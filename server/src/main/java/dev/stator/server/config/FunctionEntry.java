@@ -14,8 +14,12 @@ import java.util.stream.Stream;
 /** A function that triggers may invoke: an entry of the key {@code functions}. */
 public record FunctionEntry(
         String name, CallTarget target, List<String> accounts, int concurrency, Duration timeout) {
-    /** Lambda's names, with a version or an alias. None has a slash, a dot or a percent sign. */
-    static final Pattern NAME_FORM = Pattern.compile("[\\w-]{1,64}(:(\\$LATEST|[\\w-]{1,128}))?");
+    /**
+     * Lambda's names, with a version or an alias. None has a slash or a percent sign, or begins
+     * with a dot.
+     */
+    static final Pattern NAME_FORM =
+            Pattern.compile("[\\w-]{1,64}(:(\\$LATEST(\\.PUBLISHED)?|[\\w-]{1,128}))?");
 
     static final int DEFAULT_CONCURRENCY = 1;
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);

@@ -19,12 +19,14 @@ import java.util.UUID;
 /** Reads the requests of Lambda's API. The bounds are those of its service model. */
 final class MappingReader {
     static final String ITEM_FAILURES = "ReportBatchItemFailures";
+    static final String EVENT_COUNT = "EventCount";
 
     /** Bounds names, ARNs and tags here. The operations know their forms. */
     private static final int TEXT_CHARS_MAX = 1_024;
 
     private static final int FILTERS_MAX = 5;
     private static final int PATTERN_CHARS_MAX = 4_096;
+    private static final int METRICS_MAX = 3;
     private static final int TAG_KEYS_MAX = 50;
 
     /** The service answers with no more, whatever MaxItems is. */
@@ -108,25 +110,31 @@ final class MappingReader {
         if (members.integer("TumblingWindowInSeconds", 0, 900).orElse(0) > 0) {
             throw unsupported("TumblingWindowInSeconds");
         }
-        Optional<Integer> age =
-                members.integer("MaximumRecordAgeInSeconds", MappingSettings.UNLIMITED, 604_800);
-        if (age.equals(Optional.of(0))) {
-            throw mustBe("MaximumRecordAgeInSeconds", "positive, or -1 for no limit");
-        }
         return new SettingsChange(
                 text("FunctionName"),
                 members.bool("Enabled"),
                 members.integer("BatchSize", 1, 10_000),
                 members.integer("MaximumBatchingWindowInSeconds", 0, 300),
                 members.integer("ParallelizationFactor", 1, 10),
-                age,
+                members.integer("MaximumRecordAgeInSeconds", MappingSettings.UNLIMITED, 604_800),
                 members.integer("MaximumRetryAttempts", MappingSettings.UNLIMITED, 10_000),
                 members.bool("BisectBatchOnFunctionError"),
                 members.list("FunctionResponseTypes", 1).map(MappingReader::reportsItemFailures),
                 members.take("FilterCriteria")
                         .map(it -> structure("FilterCriteria", it, MappingReader::patterns)),
                 members.take("DestinationConfig")
-                        .map(it -> structure("DestinationConfig", it, MappingReader::destination)));
+                        .map(it -> structure("DestinationConfig", it, MappingReader::destination)),
+                members.take("MetricsConfig")
+                        .map(it -> structure("MetricsConfig", it, MappingReader::asksForMetrics)));
+    }
+
+    /** Lambda's other metrics are those of Kafka. */
+    private static boolean asksForMetrics(LambdaMembers config) {
+        List<Json> metrics = config.list("Metrics", METRICS_MAX).orElse(List.of());
+        if (!metrics.stream().allMatch(new Json.Text(EVENT_COUNT)::equals)) {
+            throw mustBe("Metrics", "empty or " + EVENT_COUNT);
+        }
+        return !metrics.isEmpty();
     }
 
     private static boolean reportsItemFailures(List<Json> types) {

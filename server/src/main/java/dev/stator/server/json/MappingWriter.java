@@ -46,18 +46,18 @@ final class MappingWriter {
         arn.accept("FunctionArn", IamResource.OfLambda.function(settings.functionName()));
         out.writeStringProperty("StartingPosition", mapping.startingPosition().name());
         writeSettings(settings, out);
+        out.writeObjectPropertyStart("DestinationConfig");
+        out.writeObjectPropertyStart("OnFailure");
         if (settings.failureDestination().isPresent()) {
-            out.writeObjectPropertyStart("DestinationConfig");
-            out.writeObjectPropertyStart("OnFailure");
             arn.accept(
                     "Destination",
                     switch (settings.failureDestination().get()) {
                         case FailureDestination.Bucket(String name) -> new IamResource.Bucket(name);
                         case FailureDestination.Queue(String queue) -> new IamResource.Queue(queue);
                     });
-            out.writeEndObject();
-            out.writeEndObject();
         }
+        out.writeEndObject();
+        out.writeEndObject();
         writeState(described, out);
     }
 
@@ -74,6 +74,13 @@ final class MappingWriter {
             out.writeString(MappingReader.ITEM_FAILURES);
         }
         out.writeEndArray();
+        if (settings.asksForMetrics()) {
+            out.writeObjectPropertyStart("MetricsConfig");
+            out.writeArrayPropertyStart("Metrics");
+            out.writeString(MappingReader.EVENT_COUNT);
+            out.writeEndArray();
+            out.writeEndObject();
+        }
         if (!settings.filterPatterns().isEmpty()) {
             out.writeObjectPropertyStart("FilterCriteria");
             out.writeArrayPropertyStart("Filters");

@@ -142,7 +142,7 @@ final class MemberConstraints {
                     List.of(TableClass.STANDARD, TableClass.STANDARD_INFREQUENT_ACCESS));
 
     static final StringMember KMS_MASTER_KEY_ID =
-            new StringMember("kMSMasterKeyId", 1, Integer.MAX_VALUE, false);
+            new StringMember("kMSMasterKeyId", 1, 2_048, false);
 
     private MemberConstraints() {}
 }

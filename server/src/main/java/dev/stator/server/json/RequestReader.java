@@ -14,6 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
@@ -299,6 +300,23 @@ final class RequestReader {
      */
     long longInteger() {
         return number("Long");
+    }
+
+    /** Returns whether the value is a number with a fraction or an exponent. */
+    boolean isFraction() {
+        return parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT;
+    }
+
+    /** Returns the text of a number, a truth value or a null. */
+    String literal() {
+        return parser.getString();
+    }
+
+    /** Tells where a literal or a closing brace ends, as the messages of SearchVectors do. */
+    String place() {
+        TokenStreamLocation start = parser.currentTokenLocation();
+        return " at line %s column %s"
+                .formatted(start.getLineNr(), start.getColumnNr() + literal().length() - 1);
     }
 
     /** A time: seconds since 1970, with a fraction or not; in milliseconds, rounded half up. */

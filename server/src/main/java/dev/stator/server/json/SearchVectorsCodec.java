@@ -11,17 +11,27 @@ import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.VectorSchema;
 import dev.stator.model.table.Vectors;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** SearchVectors. */
+/**
+ * SearchVectors. The service reads it more strictly than other requests, and has other messages for
+ * members that are missing or null.
+ */
 final class SearchVectorsCodec {
     private static final NumberMember TOP_K = new NumberMember("topK", 1, Integer.MAX_VALUE);
     private static final int TOP_K_MAX = 100;
+
+    /** In the order in which their absence is reported. */
+    private static final List<String> REQUIRED =
+            List.of("IndexName", "SearchVector", "TableName", "TopK");
 
     private @Nullable String tableName;
     private @Nullable String indexName;
@@ -39,10 +49,25 @@ final class SearchVectorsCodec {
         SearchVectorsCodec parts = new SearchVectorsCodec();
         in.beginRequest();
         String member;
-        while ((member = in.nextMember()) != null) {
-            parts.readMember(member, in);
+        Set<String> given = new HashSet<>();
+        while ((member = in.nextKey()) != null) {
+            if (in.isNull()) {
+                refuseNull(member, in);
+            } else if (given.add(member)) {
+                parts.readMember(member, in);
+            } else {
+                throw RequestReader.duplicateKey();
+            }
         }
+        Optional<String> missing =
+                REQUIRED.stream()
+                        .filter(name -> !given.contains(name))
+                        .findFirst()
+                        .map(name -> "missing field `" + name + "`" + in.place());
         in.endRequest();
+        if (missing.isPresent()) {
+            throw ApiException.validation(missing.get());
+        }
         SearchVectorsRequest request = parts.toRequest();
         in.valueErrors().throwIfAny();
         return request;
@@ -52,8 +77,8 @@ final class SearchVectorsCodec {
         switch (member) {
             case "TableName" -> tableName = in.string();
             case "IndexName" -> indexName = in.string();
-            case "SearchVector" -> vector = in.values().list();
-            case "TopK" -> topK = in.integer();
+            case "SearchVector" -> vector = vector(in);
+            case "TopK" -> topK = topK(in);
             case "SearchConditionExpression" -> condition = in.string();
             case "ProjectionExpression" -> projection = in.string();
             case "ExpressionAttributeNames" -> names = LegacyReader.names(in);
@@ -63,28 +88,50 @@ final class SearchVectorsCodec {
         }
     }
 
+    private static void refuseNull(String member, RequestReader in) {
+        switch (member) {
+            case "TableName", "IndexName" -> throw wrongType("null", "a string", in);
+            case "SearchVector" -> throw wrongType("null", "a sequence", in);
+            case "TopK" -> throw wrongType("null", "i32", in);
+            default -> {}
+        }
+    }
+
+    private static int topK(RequestReader in) {
+        if (in.isFraction()) {
+            throw wrongType("floating point `" + in.literal() + "`", "i32", in);
+        }
+        return in.integer();
+    }
+
+    private static ApiException wrongType(String found, String expected, RequestReader in) {
+        return RequestReader.typeError(
+                "invalid type: " + found + ", expected " + expected + in.place());
+    }
+
+    /** A vector with an invalid value is read as one of NULLs, which the search refuses. */
+    private static List<AttributeValue> vector(RequestReader in) {
+        ValueErrors errors = in.valueErrors();
+        Optional<String> earlier = errors.take();
+        List<AttributeValue> elements = in.values().list();
+        boolean isValid = errors.take().isEmpty();
+        earlier.ifPresent(errors::add);
+        return isValid
+                ? elements
+                : Collections.nCopies(elements.size(), AttributeValue.Null.INSTANCE);
+    }
+
     private SearchVectorsRequest toRequest() {
         String table = TableNames.required(tableName);
         Violations violations = new Violations();
         TableNames.checkOfTable(table, violations);
-        if (vector == null) {
-            violations.addNull("searchVector");
-        } else {
-            violations.checkCountUnquoted(
-                    vector.size(), "searchVector", VectorSchema.DIMENSIONS_MAX);
-        }
-        if (topK == null) {
-            violations.addNull(TOP_K.name());
-        }
+        violations.checkCountUnquoted(
+                Objects.requireNonNull(vector).size(), "searchVector", VectorSchema.DIMENSIONS_MAX);
         TOP_K.checkUnquoted(topK, violations);
         ReturnConsumedCapacity returned =
                 MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         capacity, ReturnConsumedCapacity.NONE, violations);
-        if (indexName == null) {
-            violations.addNull("indexName");
-        } else {
-            MemberConstraints.INDEX_NAME.checkUnquoted(indexName, violations);
-        }
+        MemberConstraints.INDEX_NAME.checkUnquoted(Objects.requireNonNull(indexName), violations);
         violations.throwIfAny();
         if (Objects.requireNonNull(topK) > TOP_K_MAX) {
             throw ApiException.validation(
@@ -93,8 +140,8 @@ final class SearchVectorsCodec {
         }
         return new SearchVectorsRequest(
                 table,
-                Objects.requireNonNull(indexName),
-                Objects.requireNonNull(vector),
+                indexName,
+                vector,
                 topK,
                 Optional.ofNullable(condition),
                 new ReadProjection(Optional.ofNullable(projection), Optional.empty()),

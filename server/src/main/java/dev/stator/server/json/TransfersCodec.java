@@ -70,6 +70,12 @@ final class TransfersCodec {
         StringsWriter.writeOptional("NextToken", response.nextToken(), out);
     }
 
+    private static void beginImport(
+            TransferResponse response, TransferSpec.Import spec, JsonGenerator out) {
+        out.writeObjectPropertyStart("ImportTableDescription");
+        ImportCodec.write(response, spec, out);
+    }
+
     static void write(TransferResponse response, JsonGenerator out) {
         Transfer transfer = response.transfer();
         switch (transfer.spec()) {
@@ -77,10 +83,8 @@ final class TransfersCodec {
                 out.writeObjectPropertyStart("ExportDescription");
                 ExportCodec.write(response, export, out);
             }
-            case TransferSpec.Import load -> {
-                out.writeObjectPropertyStart("ImportTableDescription");
-                ImportCodec.write(response, load, out);
-            }
+            case TransferSpec.Import load -> beginImport(response, load, out);
+            case TransferSpec.ObjectImport(var load) -> beginImport(response, load, out);
         }
         out.writeStringProperty("ClientToken", transfer.clientToken());
         StringsWriter.writeOptional("TableId", response.table().tableId(), out);

@@ -65,7 +65,8 @@ final class UpdateTableCodec {
                                     || throughput.read(member, "", in, nested)
                                     || options.read(member, in, nested);
                     if (!read) {
-                        if (OTHER_MEMBERS.contains(member)) {
+                        if (OTHER_MEMBERS.contains(member)
+                                || (member.equals(UpdateTableRequest.RECOVERED) && in.bool())) {
                             otherMembers.add(member);
                         }
                         in.skip();

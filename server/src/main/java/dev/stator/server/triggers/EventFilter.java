@@ -51,7 +51,7 @@ public final class EventFilter {
     /** Returns why a text is no pattern, in words for the client. Any thread may call it. */
     public static Optional<String> problemOf(String pattern) {
         try {
-            var _ = PatternReader.read(pattern);
+            PatternReader.check(pattern);
             return Optional.empty();
         } catch (IllegalArgumentException refusal) {
             return Optional.of("Invalid filter pattern definition: " + refusal.getMessage());

@@ -36,9 +36,24 @@ final class PatternReader {
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
 
-    private PatternReader() {}
+    /** Whether it refuses what only a stored mapping may have. */
+    private final boolean isNew;
 
+    private PatternReader(boolean isNew) {
+        this.isNew = isNew;
+    }
+
+    /** Reads the pattern of a stored mapping. */
     static EventPattern read(String text) {
+        return new PatternReader(false).pattern(text);
+    }
+
+    /** Checks the pattern of a request. */
+    static void check(String text) {
+        var _ = new PatternReader(true).pattern(text);
+    }
+
+    private EventPattern pattern(String text) {
         require(text.length() <= LENGTH_MAX, "a pattern has at most 4096 characters");
         try {
             return object(JSON.readTree(text), 1);
@@ -47,7 +62,7 @@ final class PatternReader {
         }
     }
 
-    private static EventPattern object(JsonNode node, int depth) {
+    private EventPattern object(JsonNode node, int depth) {
         require(
                 node.isObject() && (depth == 1 || !node.isEmpty()),
                 "expected an object with members");
@@ -87,7 +102,7 @@ final class PatternReader {
         };
     }
 
-    private static Leaf leaf(JsonNode values) {
+    private Leaf leaf(JsonNode values) {
         List<Predicate<Object>> tests = new ArrayList<>();
         boolean acceptsAbsence = false;
         for (JsonNode value : values) {
@@ -132,7 +147,7 @@ final class PatternReader {
         return wanted::equals;
     }
 
-    private static Predicate<Object> anyOf(JsonNode operand) {
+    private Predicate<Object> anyOf(JsonNode operand) {
         String operator = operand.isObject() ? operatorOf(operand) : "";
         JsonNode given = operand.isObject() ? operand.path(operator) : operand;
         List<JsonNode> values = given.isArray() ? List.copyOf(given.values()) : List.of(given);
@@ -141,6 +156,11 @@ final class PatternReader {
                         && (values.stream().allMatch(JsonNode::isString)
                                 || values.stream().allMatch(JsonNode::isNumber)),
                 "anything-but takes strings or numbers");
+        require(
+                !isNew
+                        || !operator.matches("prefix|suffix")
+                        || values.stream().noneMatch(each -> each.asString().isEmpty()),
+                "anything-but takes no empty prefix or suffix");
         List<Predicate<Object>> tests =
                 values.stream()
                         .map(each -> operand.isObject() ? text(operator, each) : equalTo(each))

@@ -98,7 +98,8 @@ class LambdaDoorTest {
                     GET @/u | `` | 200 | Get[uuid=u]
                     PUT @/u | {'UUID':'v','BatchSize':null} | 202 | Update[uuid=u
                     PUT @/u | {'KMSKeyArn':'','ScalingConfig':{},'TumblingWindowInSeconds':0,'MetricsConfig':{'Metrics':[]}} | 202 | Update[
-                    PUT @/u | {'FilterCriteria':{},'DestinationConfig':{'OnFailure':{}}} | 202 | filterPatterns=Optional[[]], failureDestination=Optional[]]
+                    PUT @/u | {'FilterCriteria':{},'DestinationConfig':{'OnFailure':{}}} | 202 | filterPatterns=Optional[[]], failureDestination=Optional[],
+                    PUT @/u | {'MetricsConfig':{'Metrics':['EventCount']}} | 202 | asksForMetrics=Optional[true]
                     DELETE @/u | `` | 202 | Delete[uuid=u]
                     GET /2017-03-31/tags/arn%3Aa:b | `` | 200 | ListTags[arn=arn:a:b]
                     POST /2017-03-31/tags/a | {'Tags':{'k':'v'}} | 204 | Tag[key=k, value=v]
@@ -130,7 +131,7 @@ class LambdaDoorTest {
                     PUT @/u | {'BatchSize':'1'} | BatchSize must be
                     PUT @/u | {'ParallelizationFactor':0} | from 1 to 10
                     PUT @/u | {'MaximumRetryAttempts':1e99} | from -1 to 10000
-                    PUT @/u | {'MaximumRecordAgeInSeconds':0} | must be positive
+                    PUT @/u | {'MetricsConfig':{'Metrics':['KafkaMetrics']}} | empty or EventCount
                     PUT @/u | {'Enabled':'no'} | Enabled must be true or false
                     PUT @/u | {'FunctionName':7} | FunctionName must be a string
                     PUT @/u | {'FunctionResponseTypes':['x']} | empty or ReportBatchItemFailures

@@ -216,8 +216,14 @@ class OperationBindingsTest {
         }
     }
 
+    static List<Row> rowsThatNeedAnAllow() throws IOException {
+        return rows().stream()
+                .filter(row -> row.operation() != Operation.DESCRIBE_ENDPOINTS)
+                .toList();
+    }
+
     @ParameterizedTest
-    @MethodSource("rows")
+    @MethodSource("rowsThatNeedAnAllow")
     void aKeyThatIsAllowedSomethingElseIsDenied(Row row) {
         Run run = new Run(row, statement("Allow", "sqs:SendMessage *"), true);
 

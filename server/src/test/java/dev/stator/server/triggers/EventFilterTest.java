@@ -244,6 +244,8 @@ class EventFilterTest {
                     {'a':[{'cidr':'10.0.0.0/8'}]} | 'cidr' is not supported
                     {'a':[{'anything-but':{'wildcard':'*'}}]} | 'wildcard' is not supported
                     {'a':[{'anything-but':['a',1]}]} | strings or numbers
+                    {'a':[{'anything-but':{'prefix':''}}]} | no empty prefix
+                    {'a':[{'anything-but':{'suffix':['b','']}}]} | no empty prefix or suffix
                     {'a':[{'prefix':1}]} | takes a string
                     {'a':[{'exists':'true'}]} | true or false
                     {'a':[{'numeric':['>']}]} | one or two comparisons
@@ -274,6 +276,13 @@ class EventFilterTest {
         event.encode(record);
 
         assertThat(event.lastSteps()).isGreaterThan(4_000);
+    }
+
+    @Test
+    void aStoredPatternWithAnEmptyPrefixIsStillRead() {
+        String pattern = "{\"eventName\":[{\"anything-but\":{\"prefix\":\"\"}}]}";
+
+        assertThat(new EventFilter(List.of(pattern)).chars()).isEqualTo(pattern.length());
     }
 
     @Test

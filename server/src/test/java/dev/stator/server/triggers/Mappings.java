@@ -40,7 +40,8 @@ final class Mappings {
                         false,
                         true,
                         List.of(patterns),
-                        Optional.of(new FailureDestination.Bucket("failed"))),
+                        Optional.of(new FailureDestination.Bucket("failed")),
+                        false),
                 1);
     }
 

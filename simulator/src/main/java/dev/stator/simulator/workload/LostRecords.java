@@ -203,7 +203,8 @@ public final class LostRecords {
                         false,
                         false,
                         List.of(),
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
         StreamName stream =
                 new StreamName(TABLE, Objects.requireNonNull(table.settings().stream()).label());
         awaitMapping(

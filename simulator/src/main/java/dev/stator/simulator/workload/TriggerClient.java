@@ -258,7 +258,8 @@ public final class TriggerClient {
                     random.nextBoolean(),
                     random.nextBoolean(),
                     List.of(),
-                    Optional.of(new FailureDestination.Bucket("failures")));
+                    Optional.of(new FailureDestination.Bucket("failures")),
+                    false);
         }
 
         private <T> T any(List<T> values) {

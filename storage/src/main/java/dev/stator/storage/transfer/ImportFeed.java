@@ -8,6 +8,7 @@ import dev.stator.core.jobs.LoadPort.Row;
 import dev.stator.core.operations.expressions.IndexKeyRules;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferFailure;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
@@ -120,7 +121,15 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private List<Bucket.Listed> page(String after) throws IOException {
-        return bucket.list(transfer.spec().path().keyPrefix(), after);
+        String prefix = transfer.spec().path().keyPrefix();
+        List<Bucket.Listed> page = bucket.list(prefix, after);
+        if (transfer.spec() instanceof TransferSpec.ObjectImport
+                && page.stream().anyMatch(object -> !object.key().equals(prefix))) {
+            throw new BucketException(
+                    TransferFailure.ACCESS_DENIED,
+                    "Other objects have the prefix too, but the caller's policies allow s3:GetObject only on the object whose key is the prefix");
+        }
+        return page;
     }
 
     /** Returns whether {@link #fetch} must succeed before there is another row. */

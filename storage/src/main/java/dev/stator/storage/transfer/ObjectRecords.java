@@ -58,7 +58,10 @@ final class ObjectRecords implements AutoCloseable {
 
     ObjectRecords(Transfer transfer, ObjectBytes ranges) {
         this.table = transfer.table();
-        this.spec = (TransferSpec.Import) transfer.spec();
+        this.spec =
+                transfer.spec() instanceof TransferSpec.ObjectImport(TransferSpec.Import asked)
+                        ? asked
+                        : (TransferSpec.Import) transfer.spec();
         this.ranges = ranges;
     }
 

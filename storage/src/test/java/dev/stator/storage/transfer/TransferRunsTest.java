@@ -135,6 +135,35 @@ class TransferRunsTest {
                 from);
     }
 
+    @Test
+    void anImportOfOneObjectReadsNoOther() throws IOException {
+        var asked =
+                new TransferSpec.Import(
+                        new BucketPath("own", Optional.empty(), Optional.of("data")),
+                        Format.CSV,
+                        Compression.NONE,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty());
+        var order = new JobOrder.Import(transferOf(new TransferSpec.ObjectImport(asked)), true);
+        bucket.objects.put("data", "pk\n1\n".getBytes(UTF_8));
+        try (ImportFeed feed = new ImportFeed(order, bucket, JobProgress.NONE)) {
+            while (!feed.hasEnded()) {
+                if (feed.needsFetch()) {
+                    feed.fetch();
+                }
+                Optional.ofNullable(feed.next()).ifPresent(row -> loaded.add(row.item()));
+            }
+        }
+        assertThat(loaded).hasSize(1);
+
+        bucket.objects.put("data.old", "pk\n2\n".getBytes(UTF_8));
+
+        assertThatThrownBy(() -> new ImportFeed(order, bucket, JobProgress.NONE))
+                .isInstanceOf(BucketException.class)
+                .hasMessageContaining("s3:GetObject");
+    }
+
     /** Reads all, and begins again at the checkpoint after so many rows. */
     private JobProgress load(Format format, Compression compression, int rowsPerRun)
             throws IOException {

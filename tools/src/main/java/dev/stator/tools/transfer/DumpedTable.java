@@ -31,6 +31,8 @@ final class DumpedTable {
     private static final String VECTOR_INDEXES = "VectorIndexes";
     private static final String DEFINITIONS = "AttributeDefinitions";
     private static final String PROVISIONED = "PROVISIONED";
+    private static final String SSE = "SSESpecification";
+    private static final int KEY_ID_CHARS_MAX = 2_048;
 
     private final String name;
     private final AttributeValue.M wanted;
@@ -75,11 +77,20 @@ final class DumpedTable {
         List<AttributeValue> keyed =
                 new ArrayList<>(Documents.elements(wanted, "LocalSecondaryIndexes"));
         keyed.add(wanted);
-        AttributesBuilder request =
-                members("KeySchema", "LocalSecondaryIndexes", "TableClass", "SSESpecification");
+        AttributesBuilder request = members("KeySchema", "LocalSecondaryIndexes", "TableClass");
+        if (!hasOverlongKey()) {
+            Optional.ofNullable(Documents.member(wanted, SSE))
+                    .ifPresent(it -> request.put(SSE, it));
+        }
         request.put(DEFINITIONS, definitionsOf(keyed));
         request.put("BillingMode", new AttributeValue.S("PAY_PER_REQUEST"));
         return encode(request);
+    }
+
+    /** A stored table may have a key whose name is refused. That must not stop the load. */
+    private boolean hasOverlongKey() {
+        AttributeValue sse = Documents.member(wanted, SSE);
+        return sse != null && Documents.text(sse, "KMSMasterKeyId").length() > KEY_ID_CHARS_MAX;
     }
 
     /** Returns the definitions of the key attributes of the table or of indexes. */
@@ -143,6 +154,9 @@ final class DumpedTable {
                                     .equals(Documents.member(wanted, member));
             steps.add(new Step(member, "UpdateTable", members(member), isDone));
         }
+        if (hasOverlongKey()) {
+            steps.add(repeatable(SSE, "UpdateTable"));
+        }
         steps.add(repeatable("WarmThroughput", "UpdateTable"));
         steps.add(repeatable("PointInTimeRecoverySpecification", "UpdateContinuousBackups"));
         String expiry = "TimeToLiveSpecification";
@@ -158,6 +172,8 @@ final class DumpedTable {
         String indexName = Documents.text(index, "IndexName");
         AttributesBuilder request = members();
         request.put(DEFINITIONS, definitionsOf(List.of(index)));
+        // A stored table may project more attributes than a new one.
+        request.put("Recovered", new AttributeValue.Bool(true));
         request.put(
                 kind.equals(VECTOR_INDEXES) ? "VectorIndexUpdates" : "GlobalSecondaryIndexUpdates",
                 new AttributeValue.L(List.of(AttributeValue.M.of(Map.of("Create", index)))));

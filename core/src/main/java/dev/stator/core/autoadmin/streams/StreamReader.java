@@ -8,6 +8,7 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.DescribeStream;
 import dev.stator.core.wire.AdminRequest.ListStreams;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiException;
@@ -27,8 +28,11 @@ import java.util.function.Supplier;
  * lie in many items, so it answers from the records in memory after confirming the leadership.
  */
 final class StreamReader {
-    private static final Comparator<StreamName> ORDER =
+    private static final Comparator<StreamName> OLDEST_FIRST =
             Comparator.comparing(StreamName::tableName).thenComparing(StreamName::label);
+    private static final Comparator<StreamName> NEWEST_FIRST =
+            Comparator.comparing(StreamName::tableName)
+                    .thenComparing(StreamName::label, Comparator.reverseOrder());
 
     private final AdminContext context;
     private final StreamRetention retention;
@@ -120,8 +124,15 @@ final class StreamReader {
                 });
     }
 
+    /** During an upgrade, leaders of two versions may answer the pages of one listing. */
+    private Comparator<StreamName> order() {
+        return context.records().level() < FeatureLevel.NEWEST_STREAM_FIRST
+                ? OLDEST_FIRST
+                : NEWEST_FIRST;
+    }
+
     private NavigableMap<StreamName, Found> streams(String accountId, Optional<String> tableName) {
-        NavigableMap<StreamName, Found> streams = new TreeMap<>(ORDER);
+        NavigableMap<StreamName, Found> streams = new TreeMap<>(order());
         for (TableRecord dropped : context.tables().dropped()) {
             collect(dropped, accountId, tableName, streams);
         }

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
  * What a policy allows or denies. The constants are the actions that no operation is named after.
  *
  * @param name with the prefix of its service, such as {@code dynamodb:GetItem}
+ * @param needsAllow if not, only a Deny stops the action
  */
-public record IamAction(String name) {
+public record IamAction(String name, boolean needsAllow) {
     /**
      * Marks an operation that has no action of its own: each of its statements or members is
      * authorised by itself (developer guide, "Using IAM with DynamoDB transactions" and "IAM
@@ -53,6 +54,15 @@ public record IamAction(String name) {
     /** Those of these constants that the Service Authorization Reference lacks. */
     public static final List<IamAction> BEYOND_AWS =
             List.of(DISASSOCIATE_TABLE_REPLICA, DESCRIBE_THROTTLING, START_SCRUB);
+
+    private IamAction(String name) {
+        this(name, true);
+    }
+
+    /** Returns the same action, for a resource on which it needs no Allow. */
+    public IamAction unlessDenied() {
+        return new IamAction(name, false);
+    }
 
     public boolean isOfMembers() {
         return name.isEmpty();

@@ -139,7 +139,11 @@ public final class BackupOperations {
         if (!arn.startsWith("arn:") || at < 0 || arn.length() > ARN_LENGTH_MAX) {
             throw ApiException.validation("Invalid Backup ARN");
         }
-        return TableReference.parse(arn.substring(0, at));
+        TableReference table = TableReference.parse(arn.substring(0, at));
+        if (!table.hasPartitionOfRegion()) {
+            throw ApiException.validation("Invalid Request: BackupArn is not valid");
+        }
+        return table;
     }
 
     private static IamResource.OfTable backupOf(String arn) {

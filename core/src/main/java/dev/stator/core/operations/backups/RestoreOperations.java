@@ -19,10 +19,12 @@ import dev.stator.model.table.TableDescriptor;
 public final class RestoreOperations {
     private RestoreOperations() {}
 
+    /** The developer guide's policies allow a restore on its source alone. */
     static void bindTarget(String tableName, OperationContext context) {
         for (IamAction action : IamAction.TO_FILL_TABLE) {
             context.bind(action, TableReference.named(tableName));
         }
+        context.bind(context.operation().action().unlessDenied(), TableReference.named(tableName));
     }
 
     public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {

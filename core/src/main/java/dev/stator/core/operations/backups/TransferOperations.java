@@ -100,12 +100,31 @@ public final class TransferOperations {
                 IamAction.LIST_BUCKET,
                 new IamResource.Bucket(path.bucket()),
                 RequestKeys.NONE.with(ConditionKey.S3_PREFIX, path.keyPrefix()));
-        context.bind(
-                IamAction.GET_OBJECT, IamResource.Bucket.objects(path.bucket(), path.keyPrefix()));
+        TransferSpec spec = bindObjects(request.spec(), context);
         start(
                 new AdminRequest.StartTransfer(
-                        wanted, context.region(), request.clientToken(), request.spec()),
+                        wanted, context.region(), request.clientToken(), spec),
                 context);
+    }
+
+    /**
+     * A job reads with the server's rights, so the caller must be allowed all that it may find. If
+     * the caller may only read the object whose key is the prefix, the job is confined to that.
+     */
+    private static TransferSpec bindObjects(TransferSpec.Import spec, OperationContext context) {
+        BucketPath path = spec.path();
+        IamResource.Bucket all = IamResource.Bucket.objects(path.bucket(), path.keyPrefix());
+        IamResource.Bucket one = new IamResource.Bucket(path.bucket() + "/" + path.keyPrefix());
+        if (context.featureLevel() >= FeatureLevel.OBJECT_IMPORTS
+                && BucketPath.isPlainKey(path.keyPrefix())
+                && context.wouldRefuse(IamAction.GET_OBJECT, all)
+                && !context.wouldRefuse(IamAction.GET_OBJECT, one)) {
+            context.bind(IamAction.GET_OBJECT.unlessDenied(), all);
+            context.bind(IamAction.GET_OBJECT, one);
+            return new TransferSpec.ObjectImport(spec);
+        }
+        context.bind(IamAction.GET_OBJECT, all);
+        return spec;
     }
 
     private static void check(TransferSpec spec) {

@@ -95,6 +95,11 @@ public interface OperationContext {
         then.accept(true);
     }
 
+    /** Tells whether such a binding would end the request. It binds nothing. */
+    default boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
+        return false;
+    }
+
     /** The region that the caller speaks to, as ARNs name it. */
     String region();
 

@@ -131,6 +131,16 @@ public record TableReference(String given, String region, String accountId, Stri
         return context.isOwnRegion(region);
     }
 
+    /**
+     * Returns whether an ARN names the partition of its region. This server does not know the
+     * partitions of the isolated and sovereign regions, so any passes there.
+     */
+    public boolean hasPartitionOfRegion() {
+        return given.startsWith(arnPrefix("dynamodb", region))
+                || region.contains("-iso")
+                || region.startsWith("eusc-");
+    }
+
     private void checkRegion(OperationContext context) {
         if (!accountId.isEmpty() && !isOfRegion(context)) {
             throw ApiException.validation(

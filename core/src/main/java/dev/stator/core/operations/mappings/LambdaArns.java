@@ -17,10 +17,15 @@ final class LambdaArns {
     private static final Pattern UUID_FORM = Pattern.compile(UUID);
     private static final Pattern MAPPING =
             Pattern.compile("arn:[\\w-]+:lambda:[^:]*:(\\d{12}):event-source-mapping:(.*)");
+
+    /** As in Lambda's service model, each part before the name may be left out. */
     private static final Pattern FUNCTION =
             Pattern.compile(
-                    "(?:(?:arn:aws[a-z-]*:lambda:(?<region>[^:]+):)?(?<account>\\d{12}):function:)?"
-                            + "(?<name>[\\w-]{1,64}(?::(?:\\$LATEST|[\\w-]{1,128}))?)");
+                    "(?:arn:aws[a-z-]*:lambda:)?"
+                            + "(?:(?<region>[^:]+(?=:\\d{12}:function:)|[a-z]{2}(?:-[a-z]+){1,2}-\\d):)?"
+                            + "(?:(?<account>\\d{12}):)?(?:function:)?"
+                            + "(?<name>[\\w-]{1,64}(?::(?:\\$LATEST(?:\\.PUBLISHED)?|[\\w-]{1,128}))?)");
+
     private static final Pattern BUCKET =
             Pattern.compile("arn:aws[a-z-]*:s3:::([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])");
     private static final Pattern SERVICE = Pattern.compile("arn:[\\w-]+:([\\w-]+):");

@@ -104,7 +104,7 @@ final class MappingOperations {
                     keys);
         }
         bindReads(stream);
-        request.settings().check(context);
+        request.settings().check(SettingsChange.DEFAULTS, context);
         if (context.featureLevel() < FeatureLevel.TRIGGERS) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.TRIGGERS));
         }
@@ -213,7 +213,7 @@ final class MappingOperations {
             bind(before, settings, RequestKeys.NONE);
         }
         bindReads(before.mapping().stream());
-        change.check(context);
+        change.check(before.mapping().settings(), context);
         refuseDeleting(before);
         State transition = State.UPDATING;
         if (settings.isEnabled() != before.mapping().settings().isEnabled()) {

@@ -28,7 +28,9 @@ public record SettingsChange(
         Optional<Boolean> bisects,
         Optional<Boolean> reportsItemFailures,
         Optional<List<String>> filterPatterns,
-        Optional<String> failureDestination) {
+        Optional<String> failureDestination,
+        Optional<Boolean> asksForMetrics) {
+    private static final int RECORD_AGE_SECONDS_MIN = 60;
 
     /** Lambda's defaults. There is none for the function. */
     static final MappingSettings DEFAULTS =
@@ -43,10 +45,14 @@ public record SettingsChange(
                     false,
                     false,
                     List.of(),
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
 
-    /** Binds the function and the destination, and refuses what the account may not use. */
-    void check(OperationContext context) {
+    /**
+     * Binds the function and the destination, and refuses what the account may not use. A mapping
+     * keeps a record age or a pattern that it has, even if no new mapping could have it.
+     */
+    void check(MappingSettings before, OperationContext context) {
         Optional<String> function = functionName.map(name -> LambdaArns.function(name, context));
         Optional<FailureDestination> destination =
                 failureDestination.flatMap(LambdaArns::destination);
@@ -62,10 +68,22 @@ public record SettingsChange(
         }
         destination.ifPresent(it -> check(it, context));
         for (String pattern : filterPatterns.orElse(List.of())) {
-            Optional<String> problem = rules.problemOfFilter().apply(pattern);
-            if (problem.isPresent()) {
-                throw ApiException.validation(problem.get());
+            if (!before.filterPatterns().contains(pattern)) {
+                Optional<String> problem = rules.problemOfFilter().apply(pattern);
+                if (problem.isPresent()) {
+                    throw ApiException.validation(problem.get());
+                }
             }
+        }
+        int age = recordAgeSecondsMax.orElse(MappingSettings.UNLIMITED);
+        if (age >= 0 && age < RECORD_AGE_SECONDS_MIN && age != before.recordAgeSecondsMax()) {
+            throw ApiException.validation(
+                    "MaximumRecordAgeInSeconds must be at least %s, or -1 for no limit"
+                            .formatted(RECORD_AGE_SECONDS_MIN));
+        }
+        // An older router would drop it with its next change of the mapping.
+        if (asksForMetrics.orElse(false) && context.featureLevel() < FeatureLevel.MAPPING_METRICS) {
+            throw new ApiException(FeatureLevel.notYet(FeatureLevel.MAPPING_METRICS));
         }
     }
 
@@ -118,8 +136,7 @@ public record SettingsChange(
                 bisects.orElse(before.bisects()),
                 reportsItemFailures.orElse(before.reportsItemFailures()),
                 filterPatterns.orElse(before.filterPatterns()),
-                failureDestination
-                        .map(LambdaArns::destination)
-                        .orElse(before.failureDestination()));
+                failureDestination.map(LambdaArns::destination).orElse(before.failureDestination()),
+                asksForMetrics.orElse(before.asksForMetrics()));
     }
 }

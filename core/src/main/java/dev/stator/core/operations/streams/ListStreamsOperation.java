@@ -28,29 +28,38 @@ public final class ListStreamsOperation {
         }
         context.bind(IamResource.Wildcard.of(request.tableName(), IamResource.Kind.STREAM));
         Optional<StreamName> startAfter =
-                request.exclusiveStartStreamArn().map(arn -> StreamArns.parse(arn, context));
+                request.exclusiveStartStreamArn().map(arn -> startOf(arn, request));
         context.callAdmin(
                 new AdminRequest.ListStreams(
                         context.accountId(), request.tableName(), startAfter, request.limit()),
                 response -> {
                     switch (response) {
-                        case AdminResponse.StreamNames(List<StreamName> names, boolean more) ->
-                                context.answer(page(names, more, context));
+                        case AdminResponse.StreamNames(List<StreamName> names, var _) ->
+                                context.answer(page(names, request.limit(), context));
                         case AdminResponse.Failed(ApiError error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
                 });
     }
 
+    private static StreamName startOf(String arn, ListStreamsRequest request) {
+        StreamName start = StreamArns.nameIn(arn);
+        if (!request.tableName().map(start.tableName()::equals).orElse(true)) {
+            throw Refusal.invalid("ExclusiveStartStreamArn provided is invalid: " + arn);
+        }
+        return start;
+    }
+
+    /** As in the service, a full page names its last stream even if no other follows. */
     private static ListStreamsResponse page(
-            List<StreamName> names, boolean more, OperationContext context) {
+            List<StreamName> names, int limit, OperationContext context) {
         List<ListStreamsResponse.Stream> streams = new ArrayList<>(names.size());
         for (StreamName name : names) {
             streams.add(described(name, context));
         }
         return new ListStreamsResponse(
                 streams,
-                more && !names.isEmpty()
+                names.size() == limit
                         ? Optional.of(StreamArns.of(names.getLast(), context))
                         : Optional.empty());
     }

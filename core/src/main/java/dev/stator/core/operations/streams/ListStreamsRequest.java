@@ -6,7 +6,7 @@ import dev.stator.core.operations.context.OperationContext;
 import java.util.Optional;
 
 /**
- * Lists streams in the order of their tables' names.
+ * Lists streams in the order of their tables' names, and the newest of a table first.
  *
  * @param tableName of one table only, where it is given; no ARN
  * @param limit streams per page at most

@@ -5,10 +5,15 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.table.TableName;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The ARNs of streams: that of the table, and the label of the stream. */
 public final class StreamArns {
     private static final String STREAM = IamResource.Kind.STREAM.infix();
+    private static final Pattern OF_ANY_OWNER =
+            Pattern.compile("arn:(?:[^:]*:){4}table/([^/]+)/stream/([^/]+)");
 
     private StreamArns() {}
 
@@ -40,6 +45,15 @@ public final class StreamArns {
         }
         table.checkAccount(context);
         return new StreamName(table.name(), label);
+    }
+
+    /** Reads an ARN that only marks a place in a list, so that its owner does not count. */
+    static StreamName nameIn(String arn) {
+        Matcher parts = OF_ANY_OWNER.matcher(arn);
+        if (!parts.matches() || !TableName.isValid(parts.group(1))) {
+            throw invalid();
+        }
+        return new StreamName(parts.group(1), parts.group(2));
     }
 
     private static TableReference table(String arn) {

@@ -185,7 +185,10 @@ public final class CreateTableOperation {
         }
         KeySchema key = TableConversion.keySchema(keySchema, types);
         vectorIndexes.forEach(index -> global.add(TableConversion.vectorIndex(index, key, types)));
-        return VectorIndexRules.checked(new TableSchema(key, types, local, global), mode);
+        TableSchema schema =
+                VectorIndexRules.checked(new TableSchema(key, types, local, global), mode);
+        ProjectedAttributes.check(schema);
+        return schema;
     }
 
     private TableSettings settings(Throughput throughput, SequencedMap<String, String> tags) {

@@ -33,7 +33,8 @@ public record DescribeEndpointsRequest(String host) implements ApiRequest {
 
     @Override
     public void start(OperationContext context) {
-        context.bind(IamResource.Wildcard.ALL);
+        // Clients that discover endpoints call it by themselves, under their application's policy.
+        context.bind(operation().action().unlessDenied(), IamResource.Wildcard.ALL);
         context.answer(new Response(List.of(new Response.Endpoint(host, CACHE_PERIOD_MINUTES))));
     }
 }

@@ -23,14 +23,10 @@ final class IndexRules {
     static final int MAX_LOCAL_INDEXES = 5;
     static final int MAX_GLOBAL_INDEXES = 20;
 
-    /** Over all indexes with projection type INCLUDE; a name counts once for each index. */
-    private static final int MAX_PROJECTED_NON_KEY_ATTRIBUTES = 100;
-
     private final KeySchemaRules keys;
     private final List<KeySchemaElement> tableKey;
     private final BillingMode mode;
     private final Set<String> names = new HashSet<>();
-    private int projectedNonKeyAttributes;
 
     IndexRules(KeySchemaRules keys, List<KeySchemaElement> tableKey, BillingMode mode) {
         this.keys = keys;
@@ -111,8 +107,7 @@ final class IndexRules {
     /** Checks an index that is added to a table that exists. */
     static void checkAdded(KeySchemaRules keys, GlobalSecondaryIndex index) {
         keys.checkGlobalIndex(index.keySchema());
-        new IndexRules(keys, List.of(), BillingMode.PROVISIONED)
-                .checkProjection(index.projection());
+        checkProjection(index.projection());
         index.throughput()
                 .provisioned()
                 .ifPresent(units ->
@@ -125,7 +120,7 @@ final class IndexRules {
         }
     }
 
-    private void checkProjection(IndexProjection projection) {
+    private static void checkProjection(IndexProjection projection) {
         ProjectionType type =
                 projection
                         .projectionType()
@@ -149,13 +144,6 @@ final class IndexRules {
             if (!seen.add(name)) {
                 throw Refusal.invalid("Duplicate element in NonKeyAttributes: " + name);
             }
-        }
-        projectedNonKeyAttributes += included.size();
-        if (projectedNonKeyAttributes > MAX_PROJECTED_NON_KEY_ATTRIBUTES) {
-            throw Refusal.invalid(
-                    "The total number of NonKeyAttributes over all indexes exceeds the per-table"
-                            + " limit of "
-                            + MAX_PROJECTED_NON_KEY_ATTRIBUTES);
         }
     }
 }

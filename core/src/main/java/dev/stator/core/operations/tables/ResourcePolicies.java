@@ -29,7 +29,7 @@ final class ResourcePolicies {
         Resource resource = ResourceArns.parse(resourceArn);
         resource.bind(context, RequestKeys.NONE);
         TableReference reference = resource.table();
-        if (!reference.isOfRegion(context)) {
+        if (!reference.isOfRegion(context) || !reference.hasPartitionOfRegion()) {
             throw Refusal.invalid("Invalid resource Arn: " + resourceArn);
         }
         if (!reference.accountId().equals(context.accountId())) {

@@ -26,7 +26,7 @@ final class ResourceTags {
         resource = ResourceArns.parse(arn);
         resource.bind(context, keys);
         resource.table().checkAccount(context);
-        if (!resource.table().isOfRegion(context)) {
+        if (!resource.table().isOfRegion(context) || !resource.table().hasPartitionOfRegion()) {
             throw ResourceArns.malformed(arn);
         }
     }

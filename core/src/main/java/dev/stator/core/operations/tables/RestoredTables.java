@@ -64,6 +64,12 @@ public final class RestoredTables {
             RestoreOverrides overrides,
             OperationContext context) {
         overrides.sse().ifPresent(EncryptionRules::check);
+        if (overrides.globalIndexes().orElse(List.of()).stream()
+                .anyMatch(index -> index.throughput().warm().isPresent())) {
+            throw Refusal.invalid(
+                    "WarmThroughput is not supported on Global Secondary Indexes via "
+                            + context.operation().wireName());
+        }
         Encryption encryption =
                 overrides
                         .sse()

@@ -472,13 +472,10 @@ public final class TableChanges {
         if (schema.index(index.name()).isPresent()) {
             throw ApiException.validation("Attempting to create an index which already exists");
         }
-        if (schema.globalIndexes().size() >= IndexRules.MAX_GLOBAL_INDEXES) {
-            throw new ApiException(
-                    new ApiError.LimitExceeded(
-                            "Subscriber limit exceeded: Number of global secondary indexes exceeds"
-                                    + " per-table limit of "
-                                    + IndexRules.MAX_GLOBAL_INDEXES));
+        if (index.vector().isPresent()) {
+            checkRoom("vector", schema.vectorIndexes().size(), VectorIndexRules.INDEXES_MAX);
         }
+        checkRoom("global", schema.globalIndexes().size(), IndexRules.MAX_GLOBAL_INDEXES);
         boolean onDemand = table.settings().billing().mode() == BillingMode.PAY_PER_REQUEST;
         boolean hasUnits = !index.throughput().provisioned().equals(ProvisionedThroughput.NONE);
         if (onDemand == hasUnits) {
@@ -502,6 +499,15 @@ public final class TableChanges {
                 new TableSchema(schema.key(), definitions, schema.localIndexes(), indexes);
         return VectorIndexRules.checked(
                 pruned(widened, indexes), table.settings().billing().mode());
+    }
+
+    private static void checkRoom(String kind, int indexes, int indexesMax) {
+        if (indexes >= indexesMax) {
+            throw new ApiException(
+                    new ApiError.LimitExceeded(
+                            "Subscriber limit exceeded: Number of %s secondary indexes exceeds per-table limit of %s"
+                                    .formatted(kind, indexesMax)));
+        }
     }
 
     private TableSchema withVectorIndex(TableChange.AddVectorIndex add) {

@@ -21,6 +21,7 @@ import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.Throughput;
 import dev.stator.model.table.ThroughputLimits;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,19 +81,33 @@ public final class UpdateTableOperation {
         UpdateTableOperation operation = new UpdateTableOperation(request, context);
         TableChange change = operation.change();
         String name = ControlPlane.bindTable(context, request.tableName());
-        if (change instanceof TableChange.StreamSetting && request.billingMode().isPresent()) {
+        Optional<Consumer<TableDescriptor>> check = operation.checkOfTable(change);
+        if (check.isPresent()) {
             ControlPlane.call(
                     context,
                     new AdminRequest.DescribeTable(context.accountId(), name),
-                    table -> {
-                        if (table.settings().billing().mode() != BillingMode.PAY_PER_REQUEST) {
-                            throw streamAndIops();
-                        }
-                        operation.update(name, change);
-                    });
+                    check.get().andThen(_ -> operation.update(name, change)));
         } else {
             operation.update(name, change);
         }
+    }
+
+    /** Returns a rule that needs the table, but holds for no change from another region. */
+    private Optional<Consumer<TableDescriptor>> checkOfTable(TableChange change) {
+        if (change instanceof TableChange.StreamSetting && request.billingMode().isPresent()) {
+            return Optional.of(table -> {
+                if (table.settings().billing().mode() != BillingMode.PAY_PER_REQUEST) {
+                    throw streamAndIops();
+                }
+            });
+        }
+        return ProjectedAttributes.addedBy(change)
+                .filter(_ -> !request.otherMembers().contains(UpdateTableRequest.RECOVERED))
+                .map(added -> table -> added.checkAddedTo(table.schema()));
+    }
+
+    private static ApiException streamAndIndex() {
+        return Refusal.invalid("You cannot create or delete index while changing stream status");
     }
 
     private void update(String name, TableChange change) {
@@ -177,6 +193,9 @@ public final class UpdateTableOperation {
         if (updates.size() > 1 || isOnlineIndexChange()) {
             throw TableChanges.oneOnlineIndexOnly();
         }
+        if (options.stream().isPresent()) {
+            throw streamAndIndex();
+        }
         if (concerns() > count(request.billingMode())) {
             throw notAlone("VectorIndexUpdates");
         }
@@ -190,7 +209,10 @@ public final class UpdateTableOperation {
     }
 
     private void checkMembers() {
-        List<String> others = request.otherMembers();
+        List<String> others =
+                request.otherMembers().stream()
+                        .filter(member -> !member.equals(UpdateTableRequest.RECOVERED))
+                        .toList();
         if (concerns() == 0
                 && request.vectorIndexUpdates().isEmpty()
                 && OF_REPLICAS.containsAll(others)) {
@@ -231,7 +253,7 @@ public final class UpdateTableOperation {
                     "OnDemandThroughput can only be combined with BillingMode in an UpdateTable"
                             + " request");
         } else if (options.stream().isPresent() && isOnlineIndexChange()) {
-            throw Refusal.invalid("You cannot create or delete index while changing stream status");
+            throw streamAndIndex();
         } else if (warms() && isOnlineIndexChange()) {
             throw Refusal.invalid(
                     (createsIndex ? "Create" : "Delete")

@@ -34,6 +34,12 @@ public record UpdateTableRequest(
     /** Is among the other members if MultiRegionConsistency has this value. */
     public static final String STRONG = "MultiRegionConsistency STRONG";
 
+    /**
+     * Stator's own member, with which {@code stator import} adds an index of a recovered table. The
+     * limit of projected attributes does not hold for that.
+     */
+    public static final String RECOVERED = "Recovered";
+
     public UpdateTableRequest {
         attributeDefinitions = attributeDefinitions.map(List::copyOf);
         globalSecondaryIndexUpdates = globalSecondaryIndexUpdates.map(List::copyOf);

@@ -200,7 +200,7 @@ class StreamWorkTest {
         done(enable());
         assertThat(names()).hasSize(2);
         assertThat(described(new StreamName(TABLE, LABEL)).bounds()).isEqualTo(first.bounds());
-        assertThat(described(names().getLast()).bounds()).allMatch(StreamShardLine::isOpen);
+        assertThat(described(names().getFirst()).bounds()).allMatch(StreamShardLine::isOpen);
         world.checkSettled();
     }
 
@@ -250,7 +250,7 @@ class StreamWorkTest {
         assertThat(dropped.stream().enabled()).isFalse();
         assertThat(dropped.bounds()).isNotEmpty().noneMatch(StreamShardLine::isOpen);
         assertThat(names())
-                .containsExactly(new StreamName(TABLE, LABEL), new StreamName(TABLE, LATER));
+                .containsExactly(new StreamName(TABLE, LATER), new StreamName(TABLE, LABEL));
 
         world.run(FORGOTTEN_MILLIS);
         assertThat(names()).containsExactly(new StreamName(TABLE, LATER));
@@ -342,6 +342,18 @@ class StreamWorkTest {
     }
 
     @Test
+    void duringAnUpgradeStreamsAreListedAsOlderNodesListThem() {
+        world.offeredLevel = FeatureLevel.NEWEST_STREAM_FIRST - 1;
+        begin();
+        done(new CreateTable(streaming("a", LABEL)));
+        done(new DeleteTable(ACCOUNT, "a"));
+        runUntil(() -> world.store.table(ACCOUNT, "a").isEmpty());
+        done(new CreateTable(streaming("a", LATER)));
+
+        assertThat(names()).extracting(StreamName::label).containsExactly(LABEL, LATER);
+    }
+
+    @Test
     void streamsAreListedInOrderPageByPageAndOnlyToTheirAccount() {
         begin();
         done(new CreateTable(streaming("b", LABEL)));
@@ -352,8 +364,8 @@ class StreamWorkTest {
         done(new CreateTable(streaming("a", "3")));
         List<StreamName> all =
                 List.of(
-                        new StreamName("a", LATER),
                         new StreamName("a", "3"),
+                        new StreamName("a", LATER),
                         new StreamName("a.1", LABEL),
                         new StreamName("b", LABEL));
         assertThat(names()).isEqualTo(all);
