@@ -391,6 +391,14 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "Routers have different keys or policies in force, so the same request may be allowed by one and denied by another.",
                     "Give every router the same credentials, policy files and environment variables.")),
+    ISSUER_KEYS_NOT_FETCHED(
+            "IssuerKeysNotFetched",
+            Severity.WARNING,
+            60,
+            new Help(
+                    "The node cannot fetch the keys of an issuer of web tokens from its `keysUrl`. It keeps the keys that it fetched last, so it refuses tokens of a newer key, and accepts those of a withdrawn one.",
+                    "The alarm names the cause. Repair the issuer or the network, or correct `keysUrl`, `authority` or `proxy`. The node retries every 10 s. Meanwhile, `keysFile` can take the URL's place.",
+                    List.of("the keys of the issuer … cannot be fetched from"))),
     HISTORY_NOT_WRITTEN(
             "HistoryNotWritten",
             Severity.WARNING,

@@ -247,6 +247,9 @@ public final class FeatureLevel {
      */
     public static final int FAILBACK = 11;
 
+    /** A node saves the keys that it has fetched from issuers of web tokens. */
+    public static final int ISSUER_KEYS = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

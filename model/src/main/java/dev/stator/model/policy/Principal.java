@@ -23,8 +23,20 @@ public record Principal(
      * @param policy narrows those of the role
      * @param claims its time of issue and the web token's claims, by their condition keys such as
      *     {@code issuer:sub}
+     * @param rolePath begins and ends with a slash
+     * @param grant what its token says, for STS alone to read. It is no secret
      */
-    public record Session(String name, @Nullable Policy policy, Map<String, String> claims) {}
+    public record Session(
+            String name,
+            @Nullable Policy policy,
+            Map<String, String> claims,
+            String rolePath,
+            String grant) {
+        /** A session that has no token, of a role without a path. */
+        public Session(String name, @Nullable Policy policy, Map<String, String> claims) {
+            this(name, policy, claims, "/", "");
+        }
+    }
 
     /** Returns a user without policies. */
     public static Principal user(String accountId, String name, boolean isOperator) {
@@ -40,7 +52,10 @@ public record Principal(
 
     /** Returns the ARN of the user or the role. */
     public String iamArn() {
-        return "arn:aws:iam::" + accountId + (session == null ? ":user/" : ":role/") + name;
+        return "arn:aws:iam::"
+                + accountId
+                + (session == null ? ":user/" : ":role" + session.rolePath)
+                + name;
     }
 
     static String rootArn(String accountId) {

@@ -18,9 +18,11 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -104,16 +106,35 @@ public final class S3Server {
     /** The SDK's chain would take a web identity to STS without the CA and the proxy. */
     private AwsCredentialsProvider credentialsBy(SdkHttpClient http) {
         if (access.profile().isPresent()) {
+            checkRoleOf(access.profile().get());
             return ProfileCredentialsProvider.create(access.profile().get());
         }
-        if (SdkSystemSetting.AWS_ACCESS_KEY_ID.getStringValue().isEmpty()
-                && variable("AWS_WEB_IDENTITY_TOKEN_FILE").isPresent()
-                && variable("AWS_ROLE_ARN").isPresent()) {
-            return StsWebIdentityTokenFileCredentialsProvider.builder()
-                    .stsClient(StsClient.builder().httpClient(http).region(localRegion()).build())
-                    .build();
+        if (SdkSystemSetting.AWS_ACCESS_KEY_ID.getStringValue().isEmpty()) {
+            if (variable("AWS_WEB_IDENTITY_TOKEN_FILE").isPresent()
+                    && variable("AWS_ROLE_ARN").isPresent()) {
+                return StsWebIdentityTokenFileCredentialsProvider.builder()
+                        .stsClient(
+                                StsClient.builder().httpClient(http).region(localRegion()).build())
+                        .build();
+            }
+            checkRoleOf(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow());
         }
         return DefaultCredentialsProvider.builder().build();
+    }
+
+    private void checkRoleOf(String profile) {
+        if (variable("AWS_ENDPOINT_URL_STS").or(() -> variable("AWS_ENDPOINT_URL")).isPresent()) {
+            new RoleProfile(ProfileFile.defaultProfileFile(), profile)
+                    .refuseWithoutRegion(S3Server::sdkFindsRegion);
+        }
+    }
+
+    private static boolean sdkFindsRegion() {
+        try {
+            return new DefaultAwsRegionProviderChain().getRegion() != null;
+        } catch (SdkClientException _) {
+            return false;
+        }
     }
 
     private Optional<String> regionOfProfile() {

@@ -1,7 +1,9 @@
 package dev.stator.server.config;
 
 import dev.stator.interchange.Proxy;
+import dev.stator.interchange.TypedText;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ public record CallTarget(
                             "authority",
                             "A PEM file with the certificate authorities to trust for this URL, in place of Java's. A changed file takes effect within two seconds.")
                     .optional();
-    private static final NestedKey<Optional<String>> PROXY =
+    static final NestedKey<Optional<String>> PROXY =
             NestedKey.text(
                             "proxy",
                             text -> text,
@@ -66,8 +68,7 @@ public record CallTarget(
                         signingKeyOf(section, url),
                         REGION.in(section),
                         AUTHORITY.in(section),
-                        section.parsed(PROXY.key(), text -> proxyOf(text, url, System.getenv()))
-                                .flatMap(it -> it));
+                        proxyIn(section, url));
         if (target.region.isPresent() && target.signingKey.isEmpty()) {
             throw section.refuse(REGION.key(), "is for signing, and needs accessKeyId");
         }
@@ -75,6 +76,26 @@ public record CallTarget(
             throw section.refuse(AUTHORITY.key(), "needs a url with https");
         }
         return target;
+    }
+
+    /** A refusal does not repeat the URL, which may hold a secret. */
+    static URI urlOf(String text) {
+        try {
+            URI url = new URI(text);
+            boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+            if (isHttp && url.getHost() != null && url.getPort() <= Endpoint.PORT_MAX) {
+                return URI.create(url.toASCIIString());
+            }
+        } catch (URISyntaxException _) {
+            // The refusal below names the form.
+        }
+        throw new ConfigException(
+                "expected a URL such as http://10.0.0.9:3002" + TypedText.hostAdvice(text));
+    }
+
+    static Optional<Proxy> proxyIn(ConfigSection section, URI url) {
+        return section.parsed(PROXY.key(), text -> proxyOf(text, url, System.getenv()))
+                .flatMap(it -> it);
     }
 
     private static Optional<Credential> signingKeyOf(ConfigSection section, URI url) {

@@ -1,8 +1,6 @@
 package dev.stator.server.config;
 
-import dev.stator.interchange.TypedText;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +31,7 @@ public record FunctionEntry(
     private static final NestedKey<URI> URL =
             NestedKey.text(
                     "url",
-                    FunctionEntry::urlOf,
+                    CallTarget::urlOf,
                     "Post events to this URL. USER:PASSWORD@HOST uses basic authentication.");
     private static final NestedKey<List<String>> ACCOUNTS =
             NestedKey.words(
@@ -87,23 +85,8 @@ public record FunctionEntry(
         return text;
     }
 
-    /** A refusal does not repeat the URL, which may hold a secret. */
-    private static URI urlOf(String text) {
-        try {
-            URI url = new URI(text);
-            boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            if (isHttp && url.getHost() != null && url.getPort() <= Endpoint.PORT_MAX) {
-                return URI.create(url.toASCIIString());
-            }
-        } catch (URISyntaxException _) {
-            // The refusal below names the form.
-        }
-        throw new ConfigException(
-                "expected a URL such as http://10.0.0.9:3002" + TypedText.hostAdvice(text));
-    }
-
     static URI endpointOf(String text) {
-        URI url = urlOf(text);
+        URI url = CallTarget.urlOf(text);
         if (url.getRawQuery() != null || url.getRawFragment() != null) {
             throw new ConfigException("expected a URL without ? and #");
         }

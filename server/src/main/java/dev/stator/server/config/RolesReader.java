@@ -1,16 +1,10 @@
 package dev.stator.server.config;
 
-import com.nimbusds.jose.jwk.ECKey;
-import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.KeyUse;
-import com.nimbusds.jose.jwk.RSAKey;
 import dev.stator.model.policy.Principal;
-import java.nio.file.Path;
-import java.text.ParseException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -31,17 +25,21 @@ final class RolesReader {
     private static final int ISSUERS_MAX = 100;
     private static final int NAMES_MAX = 1_000;
     private static final int ACCEPTED_KEYS_MAX = 3;
-    private static final int RSA_BITS_MIN = 2048;
+    private static final int PATH_LENGTH_MAX = 512;
     private static final int DURATION_SECONDS_MIN = 3_600;
     private static final int DURATION_SECONDS_MAX = 43_200;
-    private static final Function<String, String> CLAIM_FORM =
-            CredentialsFile.visible("a text", 255);
 
     private static final NestedKey<String> NAME =
             NestedKey.text(
                     "name",
                     PrincipalReader.NAME_FORM,
                     "The role's ARN is arn:aws:iam::ACCOUNT:role/NAME.");
+    private static final NestedKey<String> PATH =
+            NestedKey.text(
+                            "path",
+                            RolesReader::path,
+                            "Stands before the name in the ARN, such as /service-role/. The ARNs of sessions have no path.")
+                    .orElse("/", "/");
     private static final NestedKey<String> ACCOUNT =
             NestedKey.text(
                             "account",
@@ -58,10 +56,15 @@ final class RolesReader {
                     "users",
                     Function.identity(),
                     "The users of that account who may call AssumeRole, unless their own policies deny it.");
+    private static final NestedKey<List<String>> CALLING_ROLES =
+            names(
+                    "roles",
+                    PrincipalReader.NAME_FORM,
+                    "The names of the roles of that account whose sessions may call AssumeRole, unless their policies deny it. A session policy must allow it.");
     private static final NestedKey<String> ROLE_ISSUER =
             NestedKey.text(
                             "issuer",
-                            CLAIM_FORM,
+                            Issuer.CLAIM_FORM,
                             "The one of 'issuers' whose tokens have the subjects.")
                     .orElse("", "");
     private static final NestedKey<List<String>> SUBJECTS =
@@ -73,7 +76,13 @@ final class RolesReader {
             names(
                     "sessionTags",
                     RolesReader::lowerCase,
-                    "The tag keys to which a caller of AssumeRole may give any value, for aws:PrincipalTag.");
+                    "The tag keys to which a caller or its web token may give any value, for aws:PrincipalTag. Inherited transitive tags must be listed too.");
+    private static final NestedKey<Optional<Boolean>> TAGS_FROM_TOKENS =
+            NestedKey.of(
+                            "tagsFromTokens",
+                            ConfigSection::bool,
+                            "Whether web tokens may set the sessionTags. By default they may, unless the role has the key users. If not, a token with tags is refused.")
+                    .optional();
     private static final NestedKey<Integer> MAX_DURATION =
             NestedKey.text(
                             "maxSessionDuration",
@@ -89,25 +98,18 @@ final class RolesReader {
     static final List<NestedKey<?>> ROLE_KEYS =
             List.of(
                     NAME,
+                    PATH,
                     ACCOUNT,
                     PrincipalReader.TAGS,
                     POLICIES,
                     USERS,
+                    CALLING_ROLES,
                     ROLE_ISSUER,
                     SUBJECTS,
                     SESSION_TAGS,
+                    TAGS_FROM_TOKENS,
                     MAX_DURATION,
                     REVOKE_BEFORE);
-
-    private static final NestedKey<String> ISSUER =
-            NestedKey.text("issuer", CLAIM_FORM, "The claim iss of its tokens.");
-    private static final NestedKey<String> AUDIENCE =
-            NestedKey.text("audience", CLAIM_FORM, "The claim aud must have this value.");
-    private static final NestedKey<Path> KEYS_FILE =
-            NestedKey.path(
-                    "keysFile",
-                    "A JSON Web Key Set with its public keys: RSA of at least 2048 bits, or EC. The file is read again when it changes.");
-    static final List<NestedKey<?>> ISSUER_KEYS = List.of(ISSUER, AUDIENCE, KEYS_FILE);
 
     private static final NestedKey<SecretKey> CURRENT =
             NestedKey.text(
@@ -125,28 +127,23 @@ final class RolesReader {
     private RolesReader() {}
 
     static Roles read(ConfigSection top, PrincipalReader reader) {
-        Map<String, Roles.Issuer> issuers = new HashMap<>();
+        Map<String, Issuer> issuers = new HashMap<>();
         for (ConfigSection entry : top.sections(ISSUERS, ISSUERS_MAX)) {
-            NestedKey.refuseOthers(entry, ISSUER_KEYS);
-            JWKSet keys =
-                    entry.parsed(KEYS_FILE.key(), file -> publicKeys(reader.file(entry, file)))
-                            .orElseThrow(() -> entry.missing(KEYS_FILE.key()));
-            Roles.Issuer issuer = new Roles.Issuer(ISSUER.in(entry), AUDIENCE.in(entry), keys);
+            Issuer issuer = Issuer.read(entry, reader);
             if (issuers.put(issuer.name(), issuer) != null) {
-                throw entry.refuse(ISSUER.key(), "is given twice");
+                throw entry.refuse(
+                        Issuer.NAME.key(), "is given twice; one entry can list several audiences");
             }
         }
         Map<String, Roles.Role> roles = new HashMap<>();
+        Set<String> names = new HashSet<>();
         for (ConfigSection entry : top.sections(ROLES, ROLES_MAX)) {
             Roles.Role role = role(entry, reader, issuers.keySet());
-            if (roles.put(
-                            "arn:aws:iam::%s:role/%s"
-                                    .formatted(
-                                            role.principal().accountId(), role.principal().name()),
-                            role)
-                    != null) {
+            // The ARN of a session has no path, so a name must be unique without it.
+            if (!names.add(role.principal().accountId() + role.principal().name())) {
                 throw entry.refuse(NAME.key(), "is given twice");
             }
+            roles.put(role.arn(), role);
         }
         List<SecretKey> keys = new ArrayList<>();
         top.section(SESSION_KEYS)
@@ -175,10 +172,14 @@ final class RolesReader {
         Roles.Role role =
                 new Roles.Role(
                         principal,
+                        PATH.in(entry),
                         USERS.in(entry),
+                        CALLING_ROLES.in(entry),
                         ROLE_ISSUER.in(entry),
                         SUBJECTS.in(entry),
                         Set.copyOf(SESSION_TAGS.in(entry)),
+                        // Beside users, the tags may be meant for those alone.
+                        TAGS_FROM_TOKENS.in(entry).orElse(!entry.has(USERS.key())),
                         MAX_DURATION.in(entry),
                         REVOKE_BEFORE.in(entry));
         if (!role.subjects().isEmpty() && !issuers.contains(role.issuer())) {
@@ -216,6 +217,15 @@ final class RolesReader {
         return text.toLowerCase(Locale.ROOT);
     }
 
+    private static String path(String text) {
+        if (text.length() > PATH_LENGTH_MAX || !text.matches("/([!-~]+/)?")) {
+            throw new ConfigException(
+                    "'%s' is not a path such as /service-role/, of up to %d visible ASCII characters"
+                            .formatted(text, PATH_LENGTH_MAX));
+        }
+        return text;
+    }
+
     private static String subject(String text) {
         if (!text.matches("[^*]+\\*?|\\*")) {
             throw new ConfigException("'" + text + "' is empty, or has a * before its end");
@@ -239,31 +249,5 @@ final class RolesReader {
                     "is not a key of 64 hexadecimal digits; create one with 'openssl rand -hex 32'");
         }
         return new SecretKeySpec(HexFormat.of().parseHex(text), "HmacSHA256");
-    }
-
-    private static JWKSet publicKeys(String json) {
-        List<JWK> keys;
-        try {
-            keys =
-                    JWKSet.parse(json).toPublicJWKSet().getKeys().stream()
-                            .filter(key ->
-                                    key.getKeyUse() == null
-                                            || key.getKeyUse().equals(KeyUse.SIGNATURE))
-                            .filter(key ->
-                                    key instanceof ECKey
-                                            || (key instanceof RSAKey
-                                                    && key.size() >= RSA_BITS_MIN))
-                            .toList();
-        } catch (ParseException | RuntimeException _) {
-            // The library throws unchecked exceptions on some malformed texts.
-            throw new ConfigException("the file is not a JSON Web Key Set");
-        }
-        if (keys.isEmpty()) {
-            throw new ConfigException(
-                    "the file has no EC key, and no RSA key of at least "
-                            + RSA_BITS_MIN
-                            + " bits, for signatures");
-        }
-        return new JWKSet(keys);
     }
 }

@@ -222,7 +222,7 @@ public final class Setting<T> {
                             "Up to 1,000 roles, whose temporary credentials STS issues on the client port. This key, issuers and sessionKeys belong in the file that has 'credentials'.")
                     .optional();
     public static final Setting<Optional<Boolean>> ISSUERS =
-            key(RolesReader.ISSUERS, Parsers.besideCredentials(RolesReader.ISSUER_KEYS))
+            key(RolesReader.ISSUERS, Parsers.besideCredentials(Issuer.KEYS))
                     .secret()
                     .help("Up to 100 issuers of web tokens, such as a Kubernetes cluster.")
                     .optional();

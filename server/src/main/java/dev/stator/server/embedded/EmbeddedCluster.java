@@ -21,6 +21,7 @@ import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.ProcessMemory;
 import dev.stator.server.runtime.SharedClock;
+import dev.stator.server.sts.IssuerKeys;
 import dev.stator.storage.store.RocksPartitionStore;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -126,6 +127,11 @@ public final class EmbeddedCluster implements RunningServer {
                                 handler, Optional.empty(), peers, names, auditLog(config)),
                         Optional.empty());
         regions.forEach(region -> region.routers().follow(listener.keys()));
+        Optional<Path> saved =
+                config.data() instanceof DataLocation.Directory(Path data)
+                        ? Optional.of(data.resolve(IssuerKeys.DIRECTORY))
+                        : Optional.empty();
+        listener.keys().issuerKeys().start(() -> saved);
         if (!names.isEmpty()) {
             regions.forEach(region -> region.link().reachPeersAt(listener.ownUrl()));
         }

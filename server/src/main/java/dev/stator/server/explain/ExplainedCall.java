@@ -30,7 +30,7 @@ public record ExplainedCall(ExplainAccess asked) {
     private static final int SESSION_TAGS_MAX = 50;
 
     private static final Pattern SESSION =
-            Pattern.compile("arn:aws:sts::(\\d{12}):assumed-role/([^/]+)/(.+)");
+            Pattern.compile("arn:aws:sts::\\d{12}:assumed-role/[^/]+/(.+)");
 
     public ApiRequest request(ApiJson json) {
         return request(json, _ -> _ -> {});
@@ -71,12 +71,9 @@ public record ExplainedCall(ExplainAccess asked) {
      */
     public Principal principal(Sessions sessions, Function<String, List<Principal>> users) {
         Matcher session = SESSION.matcher(asked.principal());
-        boolean isNamed = session.matches();
         return sessions.principalOf(
-                        isNamed
-                                ? "arn:aws:iam::" + session.group(1) + ":role/" + session.group(2)
-                                : asked.principal(),
-                        isNamed ? session.group(3) : "session",
+                        asked.principal(),
+                        session.matches() ? session.group(1) : "session",
                         asked.subject().orElse(""),
                         asked.sessionPolicy().orElse(""),
                         sessionTags())

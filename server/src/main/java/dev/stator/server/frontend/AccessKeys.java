@@ -12,6 +12,7 @@ import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.Rights;
+import dev.stator.server.sts.IssuerKeys;
 import dev.stator.server.sts.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class AccessKeys implements CredentialStore {
             Sessions sessions,
             List<Condition> conditions) {}
 
+    private final IssuerKeys issuerKeys = new IssuerKeys();
     private volatile InForce inForce;
 
     /** The files of the last reading, up to the one at which it has failed. */
@@ -134,11 +136,18 @@ public final class AccessKeys implements CredentialStore {
     }
 
     /**
-     * Returns what is doubtful in the credentials, and whether the files are not in force as they
-     * are now.
+     * Returns what is doubtful in the credentials, whether the files are not in force as they are
+     * now, and which issuers' keys cannot be fetched.
      */
     public List<Condition> conditions() {
-        return Stream.concat(conditions.stream(), inForce.conditions.stream()).toList();
+        return Stream.of(conditions, inForce.conditions, issuerKeys.conditions())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the issuers' keys, which are fetched once the process has started them. */
+    public IssuerKeys issuerKeys() {
+        return issuerKeys;
     }
 
     static List<Condition> conditionsOf(List<Mistake> mistakes) {
@@ -196,7 +205,7 @@ public final class AccessKeys implements CredentialStore {
         return identities().principalsNamed(name);
     }
 
-    private static InForce index(Identities identities) {
+    private InForce index(Identities identities) {
         Map<String, AccessKey> keys = new HashMap<>();
         for (Credential credential : identities.keys()) {
             Optional<Session> session =
@@ -211,10 +220,11 @@ public final class AccessKeys implements CredentialStore {
                             session,
                             credential.principal()));
         }
+        issuerKeys.follow(identities.roles().issuers().values());
         return new InForce(
                 identities,
                 keys,
-                new Sessions(identities.roles(), identities.keys()),
+                new Sessions(identities.roles(), identities.keys(), issuerKeys),
                 conditionsOf(identities));
     }
 }

@@ -186,6 +186,7 @@ public final class ClientListener implements AutoCloseable {
     public void close() {
         watches.forEach(FileWatch::close);
         http.close();
+        keys.issuerKeys().close();
         audit().close();
     }
 }

@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -276,13 +277,29 @@ final class ApiFrontDoor {
                     exchange.sender().verified(caller.accountId());
                     return caller;
                 };
-        StsDoor.Reply reply =
+        CompletableFuture<StsDoor.Reply> pending =
                 sts.answer(
                         new StsDoor.Call(
                                 operation, form, exchange.source(), signer, exchange.audit()),
-                        exchange.requestId().toString());
-        exchange.count(reply.outcome());
-        exchange.respond(HttpResponses.xml(reply.status(), exchange, reply.body()));
+                        exchange.requestId().toString(),
+                        exchange::toLoop);
+        if (!pending.isDone()) {
+            exchange.giveUpTurn();
+        }
+        var _ =
+                pending.thenAccept(
+                                reply -> {
+                                    if (!exchange.isOver()) {
+                                        exchange.count(reply.outcome());
+                                    }
+                                    exchange.respond(
+                                            HttpResponses.xml(
+                                                    reply.status(), exchange, reply.body()));
+                                })
+                        .exceptionally(failure -> {
+                            fail(exchange, Objects.requireNonNullElse(failure.getCause(), failure));
+                            return null;
+                        });
     }
 
     private void handlePeer(Exchange exchange, HttpRequest request, Body body) {

@@ -433,6 +433,16 @@ final class Exchange extends AuditedRequest {
         connection.toLoop(() -> respond(made.get()));
     }
 
+    /** Any thread may call. */
+    void toLoop(Runnable task) {
+        connection.toLoop(task);
+    }
+
+    /** Lets other requests begin while this one waits for a server outside the cluster. */
+    void giveUpTurn() {
+        endTurn(RequestOutcome.REFUSED, System.nanoTime());
+    }
+
     /** The client has gone: frees the response, and lets no other come. */
     void discard() {
         isDiscarded = true;

@@ -18,6 +18,9 @@ import dev.stator.server.sts.StsXml;
 import dev.stator.server.sts.TokenService;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -78,26 +81,35 @@ final class StsDoor {
 
     record Reply(HttpResponseStatus status, RequestOutcome outcome, byte[] body) {}
 
-    /** Throws an ApiException for the errors that DynamoDB has too. */
-    Reply answer(Call call, String requestId) {
-        try {
-            TokenService.Answer answer = run(call);
-            call.audit.results(answer.facts());
-            return new Reply(
-                    HttpResponseStatus.OK,
-                    RequestOutcome.SUCCESS,
-                    StsXml.answer(call.operation, answer.members(), requestId));
-        } catch (StsException refused) {
-            call.audit.fail(refused.code(), refused.text());
-            HttpResponseStatus status = HttpResponseStatus.BAD_REQUEST;
-            return new Reply(
-                    status,
-                    RequestOutcome.REFUSED,
-                    StsXml.error(status.code(), refused.code(), refused.text(), requestId));
-        }
+    /**
+     * Fails with an ApiException for the errors that DynamoDB has too.
+     *
+     * @param loop completes a reply that has waited for the keys of an issuer
+     */
+    CompletableFuture<Reply> answer(Call call, String requestId, Executor loop) {
+        return CompletableFuture.completedFuture(call)
+                .thenCompose(_ -> run(call, loop))
+                .thenApply(answer -> {
+                    call.audit.results(answer.facts());
+                    return new Reply(
+                            HttpResponseStatus.OK,
+                            RequestOutcome.SUCCESS,
+                            StsXml.answer(call.operation, answer.members(), requestId));
+                })
+                .exceptionally(failure -> {
+                    if (!(failure.getCause() instanceof StsException refused)) {
+                        throw new CompletionException(failure.getCause());
+                    }
+                    call.audit.fail(refused.code(), refused.text());
+                    HttpResponseStatus status = HttpResponseStatus.BAD_REQUEST;
+                    return new Reply(
+                            status,
+                            RequestOutcome.REFUSED,
+                            StsXml.error(status.code(), refused.code(), refused.text(), requestId));
+                });
     }
 
-    private TokenService.Answer run(Call call) {
+    private CompletableFuture<TokenService.Answer> run(Call call, Executor loop) {
         if (acceptsAnyKey && call.operation != Operation.GET_CALLER_IDENTITY) {
             throw new ApiException(NO_CREDENTIALS);
         }
@@ -105,7 +117,7 @@ final class StsDoor {
         if (call.operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY) {
             String token = call.form.webToken();
             return service.assumeRoleWithWebIdentity(
-                    token, call.source.sourceIp(), assumption(call), now);
+                    token, call.source.sourceIp(), assumption(call), now, loop);
         }
         CallerIdentity signed = call.signer.get();
         Caller caller =
@@ -115,13 +127,14 @@ final class StsDoor {
                         signed.region(),
                         signed.declared(),
                         call.source);
-        return call.operation == Operation.GET_CALLER_IDENTITY
-                ? TokenService.callerIdentity(caller.principal())
-                : service.assumeRole(
-                        caller.principal(),
-                        new CallerKeys(caller, now.toEpochMilli()),
-                        assumption(call),
-                        now);
+        return CompletableFuture.completedFuture(
+                call.operation == Operation.GET_CALLER_IDENTITY
+                        ? TokenService.callerIdentity(caller.principal())
+                        : service.assumeRole(
+                                caller.principal(),
+                                new CallerKeys(caller, now.toEpochMilli()),
+                                assumption(call),
+                                now));
     }
 
     private static StsForm.Assumption assumption(Call call) {

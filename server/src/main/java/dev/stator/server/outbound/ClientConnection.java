@@ -44,9 +44,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Posts to one URL over one HTTP/1.1 connection, and waits for each answer. It connects for the
- * first call, and after a failure. It retries nothing, follows no redirect, and bounds each call in
- * time and each answer in size. Owned by one thread, which is best a virtual one.
+ * Calls one URL over one HTTP/1.1 connection, and waits for each answer. It connects for the first
+ * call, and after a failure. It retries nothing, follows no redirect, and bounds each call in time
+ * and each answer in size. Owned by one thread, which is best a virtual one.
  *
  * <p>A new instance opens its own connection, so it shows whether the peer still accepts any.
  * {@link IdleConnections} keeps instances between calls.
@@ -181,14 +181,27 @@ public final class ClientConnection implements AutoCloseable {
      * @throws IOException if there is none within the bounds; the peer may have acted all the same
      */
     public Answer post(Map<String, String> headers, byte[] body) throws IOException {
-        return post(
-                headers,
-                Upload.of(body),
-                (status, head, in) -> new Answer(status, head, in.readAllBytes()));
+        return post(headers, Upload.of(body), ClientConnection::whole);
     }
 
     /** The same without a copy of either body. */
     public <T> T post(Map<String, String> headers, Upload body, Reader<T> reader)
+            throws IOException {
+        return call(HttpMethod.POST, headers, body, reader);
+    }
+
+    /** Returns the answer to a GET, whatever its status. */
+    public Answer get(Map<String, String> headers) throws IOException {
+        return call(HttpMethod.GET, headers, Upload.of(new byte[0]), ClientConnection::whole);
+    }
+
+    private static Answer whole(int status, HttpHeaders headers, InputStream body)
+            throws IOException {
+        return new Answer(status, headers, body.readAllBytes());
+    }
+
+    private <T> T call(
+            HttpMethod method, Map<String, String> headers, Upload body, Reader<T> reader)
             throws IOException {
         if (link != null && link.hasStrayBytes()) {
             close();
@@ -211,7 +224,7 @@ public final class ClientConnection implements AutoCloseable {
         boolean isReusable = false;
         try {
             try {
-                used.send(headers, body);
+                used.send(method, headers, body);
             } catch (SocketException e) {
                 return refusal(used, reader, e);
             }
@@ -354,18 +367,17 @@ public final class ClientConnection implements AutoCloseable {
             }
         }
 
-        void send(Map<String, String> headers, Upload body) throws IOException {
+        void send(HttpMethod method, Map<String, String> headers, Upload body) throws IOException {
             String authority = Dialer.authorityOf(url);
             String target =
                     (forwarder.isPresent() ? "http://" + authority : "")
                             + (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                             + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
-            HttpRequest request =
-                    new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, target);
-            request.headers()
-                    .set("Host", authority)
-                    .set("User-Agent", "stator")
-                    .setInt("Content-Length", body.length());
+            HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target);
+            request.headers().set("Host", authority).set("User-Agent", "stator");
+            if (method.equals(HttpMethod.POST)) {
+                request.headers().setInt("Content-Length", body.length());
+            }
             if (url.getUserInfo() != null) {
                 byte[] secret = url.getUserInfo().getBytes(UTF_8);
                 request.headers()

@@ -73,6 +73,7 @@ import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.RouterClocks;
+import dev.stator.server.sts.IssuerKeys;
 import dev.stator.server.transport.Transport;
 import dev.stator.server.triggers.FunctionCatalog;
 import dev.stator.server.triggers.Triggers;
@@ -293,7 +294,13 @@ final class NodeProcess implements RunningServer {
         return server;
     }
 
+    private Optional<Path> issuerKeysDirectory(AnnouncedLevels levels) {
+        return Optional.of(config.self().dataDir().resolve(IssuerKeys.DIRECTORY))
+                .filter(_ -> levels.inForce() >= FeatureLevel.ISSUER_KEYS);
+    }
+
     private void watchCredentials(AccessKeys keys, NodeId self, Genesis genesis, NodeNews news) {
+        keys.issuerKeys().start(() -> issuerKeysDirectory(news.levels()));
         watch.alarms().add(keys::conditions);
         if (config.self().roles().has(NodeRole.ROUTER)) {
             var part = new CredentialComparison(self, genesis.clusterId(), news.transport());

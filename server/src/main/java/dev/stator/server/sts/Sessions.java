@@ -8,6 +8,7 @@ import dev.stator.model.policy.Principal;
 import dev.stator.server.auth.CredentialStore;
 import dev.stator.server.auth.CredentialStore.AccessKey;
 import dev.stator.server.config.Credential;
+import dev.stator.server.config.Issuer;
 import dev.stator.server.config.Roles;
 import dev.stator.server.json.PolicyReader;
 import java.security.GeneralSecurityException;
@@ -19,7 +20,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,18 +36,16 @@ import javax.crypto.SecretKey;
  *
  * <p>No session is stored. Its token is a {@link Grant}, followed by an HMAC of that and the access
  * key ID. Its secret is another HMAC of the same, so the token holds no secret. A session has the
- * role's present policies, and holds only while the role would grant it again.
+ * role's present policies, and holds only while the role would grant it again. A chained session
+ * holds only while the sessions before it would, except that it may outlast their expiry.
  */
 public final class Sessions {
     public static final Sessions NONE = new Sessions(Roles.NONE, List.of());
 
-    /** Is part of what is signed, so that a token with another form of grant is invalid. */
-    private static final String FORM = "1";
-
     /**
      * The largest session policy fits, and the token passes proxies that allow 8 KiB for a header.
      */
-    private static final int GRANT_BYTES_MAX = 5_400;
+    static final int TOKEN_LENGTH_MAX = 7_243;
 
     private static final int CACHED_TOKEN_CHARS_MAX = 1 << 20;
     private static final String ID_START = "ASIA";
@@ -58,6 +56,7 @@ public final class Sessions {
     private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
 
     private final Roles roles;
+    private final IssuerKeys issuerKeys;
     private final Set<String> accounts;
 
     /** When the last key of each user expires, by the user's ARN. */
@@ -74,8 +73,14 @@ public final class Sessions {
         }
     }
 
+    /** Creates sessions for which no keys of issuers are fetched. */
     public Sessions(Roles roles, List<Credential> keys) {
+        this(roles, keys, new IssuerKeys());
+    }
+
+    public Sessions(Roles roles, List<Credential> keys, IssuerKeys issuerKeys) {
         this.roles = roles;
+        this.issuerKeys = issuerKeys;
         accounts =
                 roles.byArn().values().stream()
                         .map(role -> role.principal().accountId())
@@ -92,38 +97,73 @@ public final class Sessions {
         return roles;
     }
 
-    Instant endOf(Principal user) {
-        return userEnds.getOrDefault(user.arn(), Instant.MIN);
+    IssuerKeys issuerKeys() {
+        return issuerKeys;
     }
 
-    /** Returns the role, if it names the subject and has not revoked sessions of that time. */
-    Optional<Roles.Role> roleFor(String roleArn, String issuer, String subject, Instant issued) {
+    /** Returns when the last key of a user expires. */
+    Instant endOf(String accountId, String user) {
+        return userEnds.getOrDefault(Principal.user(accountId, user, false).arn(), Instant.MIN);
+    }
+
+    /** Returns the role, if it names the caller and has not revoked sessions of that time. */
+    Optional<Roles.Role> roleFor(String roleArn, Grant.Origin caller, Instant issued) {
         return Optional.ofNullable(roles.byArn().get(roleArn))
-                .filter(role ->
-                        role.trusts(issuer, subject) && !issued.isBefore(role.revokedBefore()))
-                .filter(role ->
-                        !issuer.isEmpty()
-                                || userEnds.containsKey(
-                                        Principal.user(role.principal().accountId(), subject, false)
-                                                .arn()));
+                .filter(role -> !issued.isBefore(role.revokedBefore()) && trusts(role, caller));
     }
 
-    static boolean allowsTags(Roles.Role role, Map<String, String> tags) {
-        return tags.keySet().stream()
-                .allMatch(key -> role.sessionTags().contains(key.toLowerCase(Locale.ROOT)));
+    private boolean trusts(Roles.Role role, Grant.Origin origin) {
+        return switch (origin) {
+            case Grant.User(String name) ->
+                    role.users().contains(name)
+                            && endOf(role.principal().accountId(), name).isAfter(Instant.MIN);
+            case Grant.Web web ->
+                    role.trusts(web.issuer(), web.subject()) && audienceOf(web).isPresent();
+            case Grant.Chain(Grant caller) -> grantorOf(caller).filter(role::trusts).isPresent();
+        };
     }
 
-    Issued issue(Roles.Role role, Grant grant) {
-        byte[] bytes = grant.encode();
-        if (bytes.length > GRANT_BYTES_MAX) {
+    /** Returns empty if the issuer or the audience is no longer listed. */
+    private Optional<String> audienceOf(Grant.Web web) {
+        return Optional.ofNullable(roles.issuers().get(web.issuer()))
+                .map(Issuer::audiences)
+                .stream()
+                .flatMap(List::stream)
+                .filter(listed -> web.audience().isEmpty() || listed.equals(web.audience()))
+                .findFirst();
+    }
+
+    /** Returns the role of a session, if it and all earlier ones of its chain still hold. */
+    private Optional<Roles.Role> grantorOf(Grant grant) {
+        return roleFor(grant.roleArn(), grant.origin(), grant.issued())
+                .filter(role -> tagObstacle(role, grant.origin(), grant.tags()).isEmpty());
+    }
+
+    /** Returns why the role does not allow the tags. */
+    static Optional<String> tagObstacle(Roles.Role role, Grant.Origin caller, SessionTags tags) {
+        if (!tags.haveOnly(role.sessionTags())) {
+            return Optional.of("the role's sessionTags do not list the tag");
+        }
+        if (caller instanceof Grant.Web
+                && !role.takesTagsFromTokens()
+                && !tags.values().isEmpty()) {
+            return Optional.of(
+                    "the role needs 'tagsFromTokens: true' to take tags from a web token");
+        }
+        return Optional.empty();
+    }
+
+    Issued issue(Roles.Role role, Grant grant, int tokenLengthMin) {
+        String text = grant.encode(tokenLengthMin - MAC_LENGTH);
+        if (text.length() + MAC_LENGTH > TOKEN_LENGTH_MAX) {
             throw new StsException(
                     "PackedPolicyTooLarge",
-                    "The session with its policy and tags takes %d bytes, and %d are allowed"
-                            .formatted(bytes.length, GRANT_BYTES_MAX));
+                    "The session's token with its policy and tags takes %d bytes, and %d are allowed"
+                            .formatted(text.length() + MAC_LENGTH, TOKEN_LENGTH_MAX));
         }
         Principal principal;
         try {
-            principal = principal(role, grant);
+            principal = principal(role, grant, text);
         } catch (IllegalArgumentException wrong) {
             throw new StsException("MalformedPolicyDocument", String.valueOf(wrong.getMessage()));
         }
@@ -131,7 +171,6 @@ public final class Sessions {
                 ID_START
                         + principal.accountId()
                         + HexFormat.of().withUpperCase().toHexDigits(new SecureRandom().nextLong());
-        String text = BASE64.encodeToString(bytes);
         SecretKey key = roles.sessionKeys().getFirst();
         return new Issued(id, secret(key, id, text), text + mac(key, "token", id, text), principal);
     }
@@ -162,12 +201,11 @@ public final class Sessions {
         for (SecretKey key : roles.sessionKeys()) {
             if (MessageDigest.isEqual(
                     given, mac(key, "token", accessKeyId, text).getBytes(UTF_8))) {
-                Grant grant = Grant.decode(Base64.getDecoder().decode(text));
+                Grant grant = Grant.decode(text);
                 CredentialStore.Session session =
                         new CredentialStore.Session(token, Optional.of(grant.expires()));
-                return roleFor(grant.roleArn(), grant.issuer(), grant.subject(), grant.issued())
-                        .filter(role -> allowsTags(role, grant.tags()))
-                        .map(role -> principal(role, grant))
+                return grantorOf(grant)
+                        .map(role -> principal(role, grant, text))
                         .map(who ->
                                 new AccessKey(
                                         secret(key, accessKeyId, text),
@@ -193,53 +231,58 @@ public final class Sessions {
     /**
      * Returns the principal that a session of the role would have, without issuing credentials.
      *
+     * @param arn of the role, or of one of its sessions
      * @param subject of a web token; empty for a session of a user
      * @param policy empty for none
      */
     public Optional<Principal> principalOf(
-            String roleArn,
+            String arn,
             String sessionName,
             String subject,
             String policy,
             Map<String, String> tags) {
-        return Optional.ofNullable(roles.byArn().get(roleArn))
+        return roles.named(arn)
                 .map(role ->
                         principal(
                                 role,
                                 new Grant(
-                                        roleArn,
+                                        role.arn(),
                                         sessionName,
-                                        subject.isEmpty() ? "" : role.issuer(),
-                                        subject,
+                                        subject.isEmpty()
+                                                ? new Grant.User("")
+                                                : new Grant.Web(role.issuer(), subject, ""),
                                         Instant.now(),
                                         Instant.MAX,
                                         policy,
-                                        tags)));
+                                        new SessionTags(tags, Set.of())),
+                                ""));
     }
 
-    private Principal principal(Roles.Role role, Grant grant) {
+    private Principal principal(Roles.Role role, Grant grant, String encoded) {
         Policy policy =
                 grant.policy().isEmpty()
                         ? null
                         : PolicyReader.parse(
                                 "the session policy", Policy.Kind.SESSION, grant.policy());
-        Roles.Issuer issuer = roles.issuers().get(grant.issuer());
-        String provider = grant.issuer().replaceFirst("^https://", "");
         Map<String, String> claims = new HashMap<>();
         claims.put(ConditionKey.TOKEN_ISSUE_TIME.iamName(), grant.issued().toString());
-        if (issuer != null) {
-            claims.put(provider + ":sub", grant.subject());
-            claims.put(provider + ":aud", issuer.audience());
+        if (grant.origin() instanceof Grant.Web web) {
+            String provider = web.issuer().replaceFirst("^https://", "");
+            audienceOf(web)
+                    .ifPresent(audience -> {
+                        claims.put(provider + ":sub", web.subject());
+                        claims.put(provider + ":aud", audience);
+                    });
         }
         Principal own = role.principal();
-        Map<String, String> tags = new HashMap<>(grant.tags());
+        Map<String, String> tags = new HashMap<>(grant.tags().values());
         tags.putAll(own.tags());
         return new Principal(
                 own.accountId(),
                 own.name(),
                 tags,
                 own.policies(),
-                new Principal.Session(grant.sessionName(), policy, claims),
+                new Principal.Session(grant.sessionName(), policy, claims, role.path(), encoded),
                 false);
     }
 
@@ -247,13 +290,15 @@ public final class Sessions {
         return mac(key, "secret", accessKeyId, grant).substring(0, SECRET_LENGTH);
     }
 
+    /** Covers the form, so that a token is invalid on a node that cannot read its grant. */
     private static String mac(SecretKey key, String purpose, String accessKeyId, String grant) {
         try {
             Mac mac = Mac.getInstance(key.getAlgorithm());
             mac.init(key);
             return BASE64.encodeToString(
                     mac.doFinal(
-                            String.join("\n", FORM, purpose, accessKeyId, grant).getBytes(UTF_8)));
+                            String.join("\n", Grant.formOf(grant), purpose, accessKeyId, grant)
+                                    .getBytes(UTF_8)));
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every Java has HmacSHA256", missing);
         }

@@ -11,6 +11,10 @@ public final class StsException extends RuntimeException {
         this.code = code;
     }
 
+    static StsException invalidToken(String message) {
+        return new StsException("InvalidIdentityToken", message);
+    }
+
     public String code() {
         return code;
     }

@@ -7,9 +7,11 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import java.net.URLDecoder;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -21,23 +23,18 @@ public final class StsForm {
     public static final int BYTES_MAX = 64 << 10;
 
     private static final int PARAMETERS_MAX = 200;
-    private static final int TAGS_MAX = 50;
+    private static final int TOKEN_SIZE_MAX = 4096;
     private static final int QUOTED_LENGTH_MAX = 64;
     private static final Pattern ROLE_ARN = Pattern.compile("[!-~]{20,2048}");
     private static final Pattern SESSION_NAME = Pattern.compile("[\\w+=,.@-]{2,64}");
     private static final Pattern POLICY = Pattern.compile("[\\t\\n\\r\\x20-\\xFF]{1,2048}");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,9}");
     private static final Pattern WEB_TOKEN = Pattern.compile("(?s).{4,20000}");
-    private static final Pattern TAG_KEY = Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]{1,128}");
-    private static final Pattern TAG_VALUE =
-            Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]{0,256}");
+    private static final String TOKEN_SIZE = "MinimumSessionTokenSize";
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d{1,9}");
 
-    /**
-     * Parameters that change nothing here, since no role asks for them and no session assumes a
-     * role.
-     */
-    private static final Pattern IGNORED =
-            Pattern.compile("Version|ExternalId|TransitiveTagKeys\\..*|X-Amz-.*");
+    /** Parameters that change nothing here, since no role asks for them. */
+    private static final Pattern IGNORED = Pattern.compile("Version|ExternalId|X-Amz-.*");
 
     private final Map<String, String> parameters = new LinkedHashMap<>();
 
@@ -45,13 +42,16 @@ public final class StsForm {
      * What a caller asks of a role.
      *
      * @param policy empty if there is none
+     * @param tokenLengthMin to which the session's token is padded
      */
     public record Assumption(
             String roleArn,
             String sessionName,
             String policy,
             Map<String, String> tags,
-            Optional<Integer> durationSeconds) {}
+            Set<String> transitiveTagKeys,
+            Optional<Integer> durationSeconds,
+            int tokenLengthMin) {}
 
     /**
      * @param encoded as a body of the type application/x-www-form-urlencoded
@@ -111,7 +111,9 @@ public final class StsForm {
                         required("RoleSessionName", SESSION_NAME),
                         optional("Policy", POLICY).orElse(""),
                         operation == Operation.ASSUME_ROLE ? tags() : Map.of(),
-                        optional("DurationSeconds", SECONDS).map(Integer::valueOf));
+                        operation == Operation.ASSUME_ROLE ? transitiveTagKeys() : Set.of(),
+                        optional("DurationSeconds", SECONDS).map(Integer::valueOf),
+                        tokenLengthMin());
         parameters.forEach((name, value) -> {
             // SDKs write an empty list as its name without a value.
             if (!value.isEmpty() && !IGNORED.matcher(name).matches()) {
@@ -127,15 +129,39 @@ public final class StsForm {
 
     private Map<String, String> tags() {
         Map<String, String> tags = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (int i = 1; i <= TAGS_MAX && parameters.containsKey("Tags.member." + i + ".Key"); i++) {
+        for (int i = 1;
+                i <= SessionTags.TAGS_MAX && parameters.containsKey("Tags.member." + i + ".Key");
+                i++) {
             String tag = "Tags.member." + i;
-            if (tags.put(required(tag + ".Key", TAG_KEY), required(tag + ".Value", TAG_VALUE))
+            if (tags.put(
+                            required(tag + ".Key", SessionTags.KEY),
+                            required(tag + ".Value", SessionTags.VALUE))
                     != null) {
                 throw ApiException.validation(
                         "Duplicate tag keys found. Please note that Tag keys are case insensitive.");
             }
         }
         return tags;
+    }
+
+    private Set<String> transitiveTagKeys() {
+        Set<String> keys = new HashSet<>();
+        String member = "TransitiveTagKeys.member.";
+        for (int i = 1; i <= SessionTags.TAGS_MAX && parameters.containsKey(member + i); i++) {
+            keys.add(required(member + i, SessionTags.KEY));
+        }
+        return keys;
+    }
+
+    private int tokenLengthMin() {
+        int length = optional(TOKEN_SIZE, WHOLE_NUMBER).map(Integer::valueOf).orElse(0);
+        if (length < 0) {
+            throw violation(TOKEN_SIZE, "have value greater than or equal to 0");
+        }
+        if (length > TOKEN_SIZE_MAX) {
+            throw violation(TOKEN_SIZE, "have value less than or equal to " + TOKEN_SIZE_MAX);
+        }
+        return length;
     }
 
     private String required(String name, Pattern form) {

@@ -3,12 +3,14 @@ package dev.stator.server.sts;
 import static dev.stator.server.sts.StsXml.element;
 import static dev.stator.server.sts.StsXml.text;
 
+import com.nimbusds.jose.jwk.JWKSet;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Principal;
+import dev.stator.server.config.Issuer;
 import dev.stator.server.config.Roles;
 import dev.stator.server.json.PolicyWarnings;
 import dev.stator.server.sts.StsForm.Assumption;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +31,14 @@ import java.util.function.Supplier;
 public final class TokenService {
     private static final int DURATION_SECONDS_MIN = 900;
     private static final int DURATION_SECONDS_DEFAULT = 3_600;
+    private static final int DURATION_SECONDS_OF_CHAINED_MAX = 3_600;
+
+    /** A token names all roles of its chain, so that each can revoke it. */
+    private static final int CHAIN_LENGTH_MAX = 8;
+
     private static final String TAG_SESSION = "sts:TagSession";
+    private static final String NO_CHAIN =
+            " because a session cannot assume a role whose 'roles' do not list the session's own";
 
     private final Supplier<Sessions> inForce;
     private final PolicyWarnings warnings = new PolicyWarnings();
@@ -57,45 +68,76 @@ public final class TokenService {
     }
 
     /**
-     * As in IAM, a role that names a user of its account needs no Allow in the user's policies.
-     *
      * @param context has the condition keys of the connection and the time
      */
     public Answer assumeRole(
             Principal caller, AccessRequest.Context context, Assumption asked, Instant now) {
         Sessions sessions = inForce.get();
         String action = Operation.ASSUME_ROLE.action().name();
-        if (caller.session() != null) {
-            throw denied(caller, action, asked, " because a session cannot assume a role");
-        }
+        Optional<Grant> earlier =
+                Optional.ofNullable(caller.session()).map(own -> Grant.decode(own.grant()));
+        Grant.Origin origin =
+                earlier.<Grant.Origin>map(Grant::asCaller).orElse(new Grant.User(caller.name()));
         Roles.Role role =
-                sessions.roleFor(asked.roleArn(), "", caller.name(), now)
+                sessions.roleFor(asked.roleArn(), origin, now)
                         .filter(it -> it.principal().accountId().equals(caller.accountId()))
-                        .orElseThrow(() -> denied(caller, action, asked, ""));
-        for (String each :
-                asked.tags().isEmpty() ? List.of(action) : List.of(action, TAG_SESSION)) {
-            AccessRequest request =
-                    new AccessRequest(
-                            caller, each, asked.roleArn(), withTags(context, asked, role));
-            Decision decision = request.decide(null);
-            if (decision.effect() == Decision.Effect.EXPLICIT_DENY) {
-                throw new ApiException(new ApiError.AccessDenied(decision.denial(request)));
-            }
-        }
-        if (!Sessions.allowsTags(role, asked.tags())) {
+                        .orElseThrow(() ->
+                                denied(caller, action, asked, earlier.isEmpty() ? "" : NO_CHAIN));
+        if (earlier.filter(it -> it.chainLength() >= CHAIN_LENGTH_MAX).isPresent()) {
             throw denied(
                     caller,
-                    TAG_SESSION,
+                    action,
                     asked,
-                    " because the role's sessionTags do not list the tag");
+                    " because a chain has at most " + CHAIN_LENGTH_MAX + " roles");
         }
-        Instant end = end(role, asked, now);
-        Instant ofUser = sessions.endOf(caller);
-        return issue(
-                sessions,
-                role,
-                grant(asked, "", caller.name(), now, end.isBefore(ofUser) ? end : ofUser),
-                "");
+        SessionTags tags =
+                SessionTags.passed(asked.tags(), asked.transitiveTagKeys())
+                        .inheriting(earlier.map(Grant::tags).orElse(SessionTags.NONE));
+        for (String each :
+                tags.values().isEmpty() ? List.of(action) : List.of(action, TAG_SESSION)) {
+            authorize(
+                    new AccessRequest(
+                            caller, each, asked.roleArn(), withTags(context, asked, role)));
+        }
+        Optional<String> obstacle = Sessions.tagObstacle(role, origin, tags);
+        if (obstacle.isPresent()) {
+            throw denied(caller, TAG_SESSION, asked, " because " + obstacle.get());
+        }
+        Instant end = end(role, asked, origin, now);
+        if (earlier.map(Grant::firstOrigin).orElse(origin) instanceof Grant.User(String user)) {
+            Instant ofUser = sessions.endOf(caller.accountId(), user);
+            end = end.isBefore(ofUser) ? end : ofUser;
+        }
+        return issue(sessions, role, grant(asked, origin, tags, now, end), asked, "");
+    }
+
+    /**
+     * As in IAM, a role that names a user or a role of its account needs no Allow in that caller's
+     * policies. A session policy still narrows it.
+     */
+    private static void authorize(AccessRequest request) {
+        Decision decision = request.decide(null);
+        if (decision.effect() != Decision.Effect.EXPLICIT_DENY) {
+            Principal caller = request.principal();
+            Principal allowed =
+                    new Principal(
+                            caller.accountId(),
+                            caller.name(),
+                            caller.tags(),
+                            null,
+                            caller.session(),
+                            false);
+            decision =
+                    new AccessRequest(
+                                    allowed,
+                                    request.action(),
+                                    request.resource(),
+                                    request.context())
+                            .decide(null);
+        }
+        if (!decision.allows()) {
+            throw new ApiException(new ApiError.AccessDenied(decision.denial(request)));
+        }
     }
 
     private static AccessRequest.Context withTags(
@@ -112,40 +154,95 @@ public final class TokenService {
                 };
     }
 
-    public Answer assumeRoleWithWebIdentity(
-            String token, String sourceIp, Assumption asked, Instant now) {
+    /**
+     * If the issuer's known keys do not verify the token, the answer waits for newer ones.
+     *
+     * @param later does the work after such a wait
+     */
+    public CompletableFuture<Answer> assumeRoleWithWebIdentity(
+            String token, String sourceIp, Assumption asked, Instant now, Executor later) {
         return limits.run(
                 sourceIp,
                 asked.roleArn() + token,
                 System.nanoTime(),
-                () -> assumeWith(token, asked, now));
+                () -> assumeWith(token, asked, now, later));
     }
 
-    private Answer assumeWith(String token, Assumption asked, Instant now) {
+    private CompletableFuture<Answer> assumeWith(
+            String token, Assumption asked, Instant now, Executor later) {
         Sessions sessions = inForce.get();
-        WebTokens.Identity who = WebTokens.verify(token, sessions.roles().issuers());
-        Roles.Issuer issuer = who.issuer();
+        WebToken web = WebToken.parse(token, sessions.roles().issuers());
+        JWKSet tried = sessions.issuerKeys().of(web.issuer());
+        return web.verify(tried, asked.roleArn())
+                .map(who -> CompletableFuture.completedFuture(admit(sessions, who, asked, now)))
+                .orElseGet(() ->
+                        sessions.issuerKeys()
+                                .refresh(web.issuer())
+                                .thenApplyAsync(_ -> retry(token, tried, asked, now), later));
+    }
+
+    /** The credentials may have changed during the wait, so the token is read anew. */
+    private Answer retry(String token, JWKSet tried, Assumption asked, Instant now) {
+        Sessions sessions = inForce.get();
+        WebToken web = WebToken.parse(token, sessions.roles().issuers());
+        IssuerKeys keys = sessions.issuerKeys();
+        return Optional.of(keys.of(web.issuer()))
+                .filter(present -> !present.equals(tried))
+                .flatMap(present -> web.verify(present, asked.roleArn()))
+                .map(who -> admit(sessions, who, asked, now))
+                .orElseThrow(() ->
+                        keys.isFailing(web.issuer())
+                                ? new StsException(
+                                        "IDPCommunicationError",
+                                        "No known key of its issuer verifies the token, and the server cannot fetch the issuer's keys. Its log names the cause.")
+                                : StsException.invalidToken(
+                                        "The token's signature does not match the keys of its issuer"));
+    }
+
+    private Answer admit(Sessions sessions, WebToken.Identity who, Assumption asked, Instant now) {
+        Issuer issuer = who.issuer();
+        Grant.Web origin =
+                new Grant.Web(
+                        issuer.name(),
+                        who.subject(),
+                        issuer.audiences().size() == 1 ? "" : who.audience());
         Roles.Role role =
-                sessions.roleFor(asked.roleArn(), issuer.name(), who.subject(), now)
+                sessions.roleFor(asked.roleArn(), origin, now)
                         .orElseThrow(() ->
-                                new ApiException(
-                                        new ApiError.AccessDenied(
-                                                "Not authorized to perform sts:AssumeRoleWithWebIdentity: no role of that ARN names the subject "
-                                                        + who.subject())));
+                                deniedToToken(
+                                        "sts:AssumeRoleWithWebIdentity",
+                                        "no role of that ARN names the subject " + who.subject()));
+        Optional<String> obstacle = Sessions.tagObstacle(role, origin, who.tags());
+        if (obstacle.isPresent()) {
+            throw deniedToToken(
+                    TAG_SESSION,
+                    obstacle.get() + "; the token has " + who.tags().values().keySet());
+        }
         return issue(
                 sessions,
                 role,
-                grant(asked, issuer.name(), who.subject(), now, end(role, asked, now)),
+                grant(asked, origin, who.tags(), now, end(role, asked, origin, now)),
+                asked,
                 text("SubjectFromWebIdentityToken", who.subject())
                         + text("Provider", issuer.name())
-                        + text("Audience", issuer.audience()));
+                        + text("Audience", who.audience()));
     }
 
-    private static Instant end(Roles.Role role, Assumption asked, Instant now) {
+    private static ApiException deniedToToken(String action, String reason) {
+        return new ApiException(
+                new ApiError.AccessDenied("Not authorized to perform " + action + ": " + reason));
+    }
+
+    private static Instant end(
+            Roles.Role role, Assumption asked, Grant.Origin origin, Instant now) {
         int seconds = asked.durationSeconds().orElse(DURATION_SECONDS_DEFAULT);
         if (seconds < DURATION_SECONDS_MIN) {
             throw ApiException.validation(
                     "The requested DurationSeconds must be at least " + DURATION_SECONDS_MIN);
+        }
+        if (origin instanceof Grant.Chain && seconds > DURATION_SECONDS_OF_CHAINED_MAX) {
+            throw ApiException.validation(
+                    "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.");
         }
         if (seconds > role.durationSecondsMax()) {
             throw ApiException.validation(
@@ -155,20 +252,20 @@ public final class TokenService {
     }
 
     private static Grant grant(
-            Assumption asked, String issuer, String subject, Instant now, Instant end) {
+            Assumption asked, Grant.Origin origin, SessionTags tags, Instant now, Instant end) {
         return new Grant(
                 asked.roleArn(),
                 asked.sessionName(),
-                issuer,
-                subject,
+                origin,
                 now,
                 end.truncatedTo(ChronoUnit.SECONDS),
                 asked.policy(),
-                asked.tags());
+                tags);
     }
 
-    private Answer issue(Sessions sessions, Roles.Role role, Grant grant, String moreMembers) {
-        Sessions.Issued issued = sessions.issue(role, grant);
+    private Answer issue(
+            Sessions sessions, Roles.Role role, Grant grant, Assumption asked, String moreMembers) {
+        Sessions.Issued issued = sessions.issue(role, grant, asked.tokenLengthMin());
         Principal session = issued.principal();
         Optional.ofNullable(session.session())
                 .map(Principal.Session::policy)
@@ -195,11 +292,18 @@ public final class TokenService {
                                 grant.expires().toString(),
                                 "assumedRoleUser",
                                 session.arn()));
-        if (!grant.issuer().isEmpty()) {
-            facts.put("provider", grant.issuer());
-            facts.put("subjectFromWebIdentityToken", grant.subject());
+        if (grant.origin() instanceof Grant.Web web) {
+            facts.put("provider", web.issuer());
+            facts.put("subjectFromWebIdentityToken", web.subject());
         }
-        return new Answer(credentials + user + moreMembers, facts);
+        grant.tags().values().forEach((key, value) -> facts.put("principalTag:" + key, value));
+        int length = issued.token().length();
+        String size =
+                text("SessionTokenSize", Integer.toString(length))
+                        + text(
+                                "SessionTokenUtilization",
+                                Integer.toString(100 * length / Sessions.TOKEN_LENGTH_MAX));
+        return new Answer(credentials + user + size + moreMembers, facts);
     }
 
     private static ApiException denied(

@@ -4,6 +4,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -26,23 +27,19 @@ final class WebTokenLimits {
     }
 
     /**
-     * Runs a call, which throws if it is refused.
+     * Runs a call, which fails if it is refused.
      *
      * @param asked the role and the token
      */
-    <T> T run(String address, String asked, long nowNanos, Supplier<T> call) {
+    <T> CompletableFuture<T> run(
+            String address, String asked, long nowNanos, Supplier<CompletableFuture<T>> call) {
         int hash = asked.hashCode();
         if (!rateOf(hash).admits(address, nowNanos)) {
             throw new ApiException(new ApiError.Throttling("Rate exceeded"));
         }
-        boolean isRefused = true;
-        try {
-            T answer = call.get();
-            isRefused = false;
-            return answer;
-        } finally {
-            remember(hash, isRefused);
-        }
+        return CompletableFuture.completedFuture(asked)
+                .thenCompose(_ -> call.get())
+                .whenComplete((_, failure) -> remember(hash, failure != null));
     }
 
     private synchronized UnsignedRate rateOf(int hash) {

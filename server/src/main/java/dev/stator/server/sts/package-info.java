@@ -1,4 +1,7 @@
-/** Temporary credentials: the calls of STS, web tokens, and the tokens of sessions. */
+/**
+ * Temporary credentials: the calls of STS, web tokens, their issuers' keys, and the tokens of
+ * sessions.
+ */
 @NullMarked
 package dev.stator.server.sts;
 

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
@@ -24,6 +25,7 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.auth.CallerIdentity;
@@ -48,6 +50,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,7 +145,7 @@ class TokenServiceTest {
     }
 
     private static Assumption asking(String policy, Map<String, String> tags, int seconds) {
-        return new Assumption(ROLE, "s1", policy, tags, Optional.of(seconds));
+        return new Assumption(ROLE, "s1", policy, tags, Set.of(), Optional.of(seconds), 0);
     }
 
     private Temporary assume(String accessKeyId, Assumption asked) {
@@ -159,9 +163,19 @@ class TokenServiceTest {
     }
 
     private Temporary assumeWith(String webToken) {
-        return Temporary.of(
-                service.assumeRoleWithWebIdentity(
-                        webToken, "10.0.0.1", asking("", Map.of(), 900), NOW));
+        try {
+            return Temporary.of(
+                    new TokenService(() -> sessionsOf(identities))
+                            .assumeRoleWithWebIdentity(
+                                    webToken,
+                                    "10.0.0.1",
+                                    asking("", Map.of(), 900),
+                                    NOW,
+                                    Runnable::run)
+                            .join());
+        } catch (CompletionException e) {
+            throw (RuntimeException) Objects.requireNonNull(e.getCause());
+        }
     }
 
     private Optional<AccessKey> find(Temporary session) {
@@ -384,7 +398,7 @@ class TokenServiceTest {
 
         assertThatThrownBy(() ->
                         service.assumeRole(session, (_, _) -> null, asking("", Map.of(), 900), NOW))
-                .hasMessageEndingWith("a session cannot assume a role");
+                .hasMessageContaining("a session cannot assume a role");
     }
 
     @Test
@@ -418,13 +432,22 @@ class TokenServiceTest {
 
         Map<String, String> tags = new HashMap<>();
         IntStream.range(0, 6).forEach(i -> tags.put("t" + i, "x".repeat(256)));
-        Grant grant = new Grant(ROLE, "s1", "", "ada", NOW, NOW, policy, tags);
+        Grant grant =
+                new Grant(
+                        ROLE,
+                        "s1",
+                        new Grant.User("ada"),
+                        NOW,
+                        NOW,
+                        policy,
+                        new SessionTags(tags, Set.of()));
         assertThatThrownBy(() ->
                         sessionsOf(identities)
                                 .issue(
                                         Objects.requireNonNull(
                                                 identities.roles().byArn().get(ROLE)),
-                                        grant))
+                                        grant,
+                                        0))
                 .isInstanceOfSatisfying(
                         StsException.class,
                         it -> assertThat(it.code()).isEqualTo("PackedPolicyTooLarge"));
@@ -467,6 +490,9 @@ class TokenServiceTest {
                     'exp'             | 'x'              | needs an 'exp'
                     4000000000        | null             | needs an 'exp'
                     4000000000        | 'never'          | not a signed JSON Web Token
+                    'aud':['stator']  | 'azp':'stator'   | aud
+                    'exp'             | 'https://aws.amazon.com/roles':['r'],'exp' | roles claim
+                    'exp'             | 'https://aws.amazon.com/roles':'r','exp' | roles claim
                     4000000000        | 1000000000       | is expired
                     'exp'             | 'nbf':3999999999,'exp' | before use time
                     """)
@@ -527,6 +553,122 @@ class TokenServiceTest {
     }
 
     @Test
+    void accessTokensAndFiveMinutesOfSkewAreAccepted() throws JOSEException {
+        for (String type : List.of("JWT", "at+jwt", "application/at+JWT", "JOSE")) {
+            assertThat(find(assumeWith(tokenOfType(type)))).isPresent();
+        }
+        assertThatThrownBy(() -> assumeWith(tokenOfType("logout+jwt")))
+                .hasMessageContaining("'typ'");
+        long now = Instant.now().getEpochSecond();
+        String skewed =
+                (now - 120)
+                        + ",'nbf':"
+                        + (now + 120)
+                        + ",'https://aws.amazon.com/roles':['"
+                        + ROLE
+                        + "']";
+        assertThat(find(assumeWith(webToken(CLAIMS.replace("4000000000", skewed))))).isPresent();
+        String late = webToken(CLAIMS.replace("4000000000", Long.toString(now - 310)));
+        assertThatThrownBy(() -> assumeWith(late)).hasMessageContaining("is expired");
+    }
+
+    private String tokenOfType(String type) throws JOSEException {
+        return signed(
+                CLAIMS,
+                new JWSHeader.Builder(JWSAlgorithm.RS256).keyID("r").type(new JOSEObjectType(type)),
+                new RSASSASigner(rsa));
+    }
+
+    @Test
+    void aSessionKeepsItsOwnAudienceAndEndsWithIt() throws Exception {
+        String ofWeb = webToken(CLAIMS.replace("'stator'", "'x','web'"));
+        Temporary early = assumeWith(webToken(CLAIMS));
+        identities = read(FILE.replace("audience: stator", "audience: 'stator,web'"));
+        assertThatThrownBy(() -> assumeWith(ofWeb)).hasMessageContaining("audience");
+
+        identities = read(FILE.replace("audience: stator", "audience: [stator, web]"));
+        Temporary later = assumeWith(ofWeb);
+        assertThat(List.of(early, later))
+                .map(it ->
+                        Objects.requireNonNull(principalOf(it).session())
+                                .claims()
+                                .get("k8s.test:aud"))
+                .containsExactly("stator", "web");
+        identities = read(FILE);
+        assertThat(find(later)).isEmpty();
+    }
+
+    private String taggedToken(String claims) throws JOSEException {
+        return webToken(
+                CLAIMS.replace(
+                        "{", "{" + claims.replace("@", "https://aws.amazon.com/tags") + ","));
+    }
+
+    @Test
+    void aTokenSetsTagsBesideUsersOnlyIfItsRoleSaysSo() throws Exception {
+        for (String claims :
+                List.of(
+                        "'@':{'principal_tags':{'TENANT':['t1']},'transitive_tag_keys':['tenant']}",
+                        "'@/principal_tags/TENANT':'t1','@/transitive_tag_keys':['tenant']")) {
+            String token = taggedToken(claims);
+            for (String users : List.of("#", "tagsFromTokens: true\n    users:")) {
+                identities = read(FILE.replace("users:", users));
+                Temporary session = assumeWith(token);
+                Principal principal = principalOf(session);
+                assertThat(principal.tags()).isEqualTo(Map.of("team", "shop", "TENANT", "t1"));
+                assertThat(
+                                Grant.decode(Objects.requireNonNull(principal.session()).grant())
+                                        .tags()
+                                        .transitiveKeys())
+                        .containsExactly("tenant");
+
+                identities = read(FILE);
+                assertThat(find(session)).isEmpty();
+                assertThatThrownBy(() -> assumeWith(token)).hasMessageContaining("tagsFromTokens");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    '@':{'principal_tags':{'tenant':['a'],'admin':['a']}}       | do not list the tag
+                    '@/principal_tags/team':'a'                                 | do not list the tag
+                    '@':{'principal_tags':{'tenant':['a','b']}}                 | exactly one value
+                    '@':{'principal_tags':{'tenant':[1]}}                       | must have strings
+                    '@':'{}'                                                    | must be JSON objects
+                    '@':{'principalTags':{'tenant':['a']}}                      | may have only
+                    '@/principal_tags/tenant':'*'                               | of the form
+                    '@/principal_tags/tenant':'a','@/principal_tags/Tenant':'b' | twice
+                    '@/principal_tags/tenant':'a','@/transitive_tag_keys':['x'] | must be included
+                    """)
+    void noTagOfATokenIsDropped(String claims, String message) throws Exception {
+        identities = read(FILE.replace("users:", "#"));
+        String token = taggedToken(claims);
+        assertThatThrownBy(() -> assumeWith(token)).hasMessageContaining(message);
+    }
+
+    @Test
+    void aTokenIsPaddedToItsMinimumSize() {
+        for (int size : List.of(0, 190, 191, 192, 193, 1_000, 4_096)) {
+            Temporary session = assume("A1", withTokenSize(size));
+            assertThat(session.token).hasSizeBetween(size, Math.max(size, 190) + 12);
+            assertThat(principalOf(session).name()).isEqualTo("app");
+        }
+        assertThatThrownBy(() -> withTokenSize(4_097)).hasMessageContaining("or equal to 4096");
+        assertThatThrownBy(() -> withTokenSize(-1)).hasMessageContaining("or equal to 0");
+    }
+
+    private static Assumption withTokenSize(int size) {
+        return new StsForm(
+                        "RoleSessionName=s1&RoleArn=" + ROLE + "&MinimumSessionTokenSize=" + size)
+                .assumption(Operation.ASSUME_ROLE);
+    }
+
+    @Test
     void oneAddressCannotUseUpTheRateOfUnsignedCalls() {
         UnsignedRate rate = new UnsignedRate(0);
         assertThat(IntStream.range(0, 5_000).filter(_ -> rate.admits("10.0.0.1", 0)).count())
@@ -554,6 +696,13 @@ class TokenServiceTest {
                     other.test          | k8s.test           | is given twice
                     7200                | 43201              | from 3600 to 43200
                     users:              | user:              | unknown key
+                    keysFile: keys.json | keysUrl: http://k  | begins with https://
+                    keys.json           | keys.json, keysUrl: https://k | contradicts keysUrl
+                    keys.json           | keys.json, authority: a | needs keysUrl
+                    keysFile: keys.json | keysUrl: https://k, authority: keys.json | no PEM certificate
+                    , keysFile: keys.json | ''               | give it or keysUrl
+                    audience: stator    | audience: []       | is empty
+                    maxSessionDuration: 7200 | path: /a      | is not a path
                     keys.json           | secret.json        | has no EC key
                     keys.json           | other.json         | for signatures
                     keys.json           | credentials.yaml   | not a JSON Web Key Set

@@ -3,6 +3,7 @@ package dev.stator.server.sts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.error.ApiException;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -12,17 +13,17 @@ class WebTokenLimitsTest {
     private String outcome(String token, boolean isValid) {
         try {
             return limits.run(
-                    "10.0.0.1",
-                    token,
-                    0,
-                    () -> {
-                        if (!isValid) {
-                            throw new StsException("refused", "");
-                        }
-                        return "served";
-                    });
-        } catch (StsException refused) {
-            return refused.code();
+                            "10.0.0.1",
+                            token,
+                            0,
+                            () -> {
+                                if (!isValid) {
+                                    throw new StsException("refused", "");
+                                }
+                                return CompletableFuture.completedFuture("served");
+                            })
+                    .exceptionally(_ -> "refused")
+                    .join();
         } catch (ApiException _) {
             return "throttled";
         }
