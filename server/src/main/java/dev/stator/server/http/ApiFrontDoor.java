@@ -132,6 +132,10 @@ final class ApiFrontDoor {
         return Operation.forTarget(request.headers().get(TARGET));
     }
 
+    private static boolean isOfKms(HttpRequest request) {
+        return Operation.isTargetOfKms(request.headers().get(TARGET));
+    }
+
     /** Takes a request; its body is not touched after this call, unless it is parsed apart. */
     void handle(Exchange exchange, HttpRequest request, Body body) {
         HttpMethod method = request.method();
@@ -147,7 +151,7 @@ final class ApiFrontDoor {
             return;
         } else if (method.equals(HttpMethod.POST)) {
             boolean json = ContentTypes.isJson(request.headers().get(HttpHeaderNames.CONTENT_TYPE));
-            if (body.length() == 0 || json || isOfLink(target)) {
+            if (body.length() == 0 || json || isOfLink(target) || isOfKms(request)) {
                 handleCall(exchange, request, target, body);
                 return;
             }
@@ -363,7 +367,8 @@ final class ApiFrontDoor {
         Body body = bodies.plain;
         Optional<Operation> operation = operationOf(request);
         if (operation.isEmpty()) {
-            throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
+            String why = isOfKms(request) ? "Of KMS's API, this server has only DescribeKey." : "";
+            throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation(why)));
         }
         exchange.isOf(operation.get());
         checkOrigin(exchange, request, target, operation.get());
@@ -458,9 +463,17 @@ final class ApiFrontDoor {
                                 sent.bytes(),
                                 sent.offset(),
                                 sent.length()),
-                        exchange.isOfLambda()
-                                ? LambdaRoute.SERVICE
-                                : exchange.isOfSts() ? StsDoor.SERVICE : null));
+                        serviceOf(exchange)));
+    }
+
+    /** Returns the service that the signature must name; null for DynamoDB. */
+    private static @Nullable String serviceOf(Exchange exchange) {
+        if (exchange.operation() == Operation.DESCRIBE_KEY) {
+            return "kms";
+        }
+        return exchange.isOfLambda()
+                ? LambdaRoute.SERVICE
+                : exchange.isOfSts() ? StsDoor.SERVICE : null;
     }
 
     /** Who asks for the address of the service has to be told the one that was used. */

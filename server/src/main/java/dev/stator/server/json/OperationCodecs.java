@@ -40,6 +40,7 @@ import dev.stator.core.operations.mappings.MappingRequest;
 import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.DescribeEndpointsRequest;
+import dev.stator.core.operations.tables.DescribeKeyRequest;
 import dev.stator.core.operations.tables.DescribeLimitsRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
 import dev.stator.core.operations.tables.DescribeTimeToLiveRequest;
@@ -197,6 +198,11 @@ final class OperationCodecs {
                 DescribeEndpointsCodec::read,
                 DescribeEndpointsRequest.Response.class,
                 DescribeEndpointsCodec::write);
+        add(
+                Operation.DESCRIBE_KEY,
+                DescribeKeyCodec::read,
+                DescribeKeyRequest.Response.class,
+                DescribeKeyCodec::write);
         add(
                 Operation.DESCRIBE_TIME_TO_LIVE,
                 DescribeTimeToLiveCodec::read,

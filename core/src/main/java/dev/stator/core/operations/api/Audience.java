@@ -14,6 +14,9 @@ enum Audience {
     /** Every account, through the API of STS. A parameter names the operation. */
     STS_CLIENTS(""),
 
+    /** Every account, through the API of KMS. */
+    KMS_CLIENTS("TrentService."),
+
     /**
      * The replicators of global tables, here and in other regions. No client reaches these
      * operations.

@@ -80,6 +80,10 @@ public record IamAction(String name, boolean needsAllow) {
         return new IamAction("sts:" + name);
     }
 
+    static IamAction kms(String name) {
+        return new IamAction("kms:" + name);
+    }
+
     static IamAction stator(String name) {
         return new IamAction("stator:" + name);
     }

@@ -1,6 +1,7 @@
 package dev.stator.core.operations.api;
 
 import static dev.stator.core.operations.api.Audience.CLIENTS;
+import static dev.stator.core.operations.api.Audience.KMS_CLIENTS;
 import static dev.stator.core.operations.api.Audience.LAMBDA_CLIENTS;
 import static dev.stator.core.operations.api.Audience.OPERATORS;
 import static dev.stator.core.operations.api.Audience.PEERS;
@@ -8,6 +9,7 @@ import static dev.stator.core.operations.api.Audience.STREAM_CLIENTS;
 import static dev.stator.core.operations.api.Audience.STS_CLIENTS;
 import static dev.stator.core.operations.api.IamAction.OF_MEMBERS;
 import static dev.stator.core.operations.api.IamAction.dynamodb;
+import static dev.stator.core.operations.api.IamAction.kms;
 import static dev.stator.core.operations.api.IamAction.lambda;
 import static dev.stator.core.operations.api.IamAction.stator;
 import static dev.stator.core.operations.api.IamAction.sts;
@@ -209,6 +211,8 @@ public enum Operation {
             "AssumeRoleWithWebIdentity", STS_CLIENTS, sts("AssumeRoleWithWebIdentity"), READ, NONE),
     GET_CALLER_IDENTITY("GetCallerIdentity", STS_CLIENTS, sts("GetCallerIdentity"), READ, NONE),
 
+    DESCRIBE_KEY("DescribeKey", KMS_CLIENTS, kms("DescribeKey"), READ, NONE),
+
     DESCRIBE_REPLICA("DescribeReplica", PEERS, stator("DescribeReplica"), READ, NONE),
     CONTROL_REPLICA("ControlReplica", PEERS, stator("ControlReplica"), WRITE, NONE),
     APPLY_WRITES("ApplyWrites", PEERS, stator("ApplyWrites"), WRITE, NONE),
@@ -292,6 +296,11 @@ public enum Operation {
     /** The operation that the value of X-Amz-Target names; empty if there is none. */
     public static Optional<Operation> forTarget(@Nullable String target) {
         return target == null ? Optional.empty() : Optional.ofNullable(BY_TARGET.get(target));
+    }
+
+    /** Whether the value of X-Amz-Target names a call of KMS, even one that is not listed here. */
+    public static boolean isTargetOfKms(@Nullable String target) {
+        return target != null && target.startsWith(KMS_CLIENTS.targetPrefix());
     }
 
     /** The name in the API reference. */

@@ -125,6 +125,7 @@ public abstract class BindingContext implements OperationContext {
                     IamResource.OfLambda _,
                     IamResource.Bucket _,
                     IamResource.Queue _,
+                    IamResource.KmsKey _,
                     IamResource.Wildcard _ ->
                     null;
         };

@@ -15,6 +15,7 @@ public sealed interface IamResource
                 IamResource.OfLambda,
                 IamResource.Bucket,
                 IamResource.Queue,
+                IamResource.KmsKey,
                 IamResource.Wildcard {
     /**
      * Returns the ARN that a policy has to match. The region of a request's own ARN is left out of
@@ -114,6 +115,14 @@ public sealed interface IamResource
 
     /** A queue of SQS. The operator lists it by its ARN, whatever the caller's region is. */
     record Queue(String arn) implements IamResource {
+        @Override
+        public String toArn(String region, String callerAccountId) {
+            return arn;
+        }
+    }
+
+    /** A key of KMS. A policy names it by its own ARN, and never by an alias. */
+    record KmsKey(String arn) implements IamResource {
         @Override
         public String toArn(String region, String callerAccountId) {
             return arn;
