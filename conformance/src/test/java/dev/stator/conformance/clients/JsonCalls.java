@@ -7,10 +7,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.HashMap;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Calls of Lambda's and SQS's APIs that must succeed. Apostrophes in a body stand for quotes. */
+/**
+ * Calls of the APIs of Lambda, KMS and SQS that must succeed. Apostrophes in a body stand for
+ * quotes.
+ */
 final class JsonCalls {
     private static final String MAPPINGS = "/2015-03-31/event-source-mappings";
     private static final Map<String, String> ANY_KEY =
@@ -28,6 +32,15 @@ final class JsonCalls {
 
     static JsonNode firstMapping(URI server) throws IOException, InterruptedException {
         return call(server.resolve(MAPPINGS), ANY_KEY, "").at("/EventSourceMappings/0");
+    }
+
+    static JsonNode describeKey(URI server, String region, String keyId)
+            throws IOException, InterruptedException {
+        Map<String, String> headers = new HashMap<>(ANY_KEY);
+        headers.replaceAll((_, value) -> value.replace("us-east-1/lambda", region + "/kms"));
+        headers.put("Content-Type", "application/x-amz-json-1.1");
+        headers.put("X-Amz-Target", "TrentService.DescribeKey");
+        return call(server, headers, "{'KeyId':'" + keyId + "'}").path("KeyMetadata");
     }
 
     static JsonNode sqs(URI server, String action, String body)

@@ -79,7 +79,7 @@ public final class Setting<T> {
                     .only(Command.START)
                     .notSecret()
                     .help(
-                            "Create tables and load their items from this directory, once for each table. It may hold CreateTable and CreateEventSourceMapping requests, CloudFormation templates, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
+                            "Create tables and load their items from this directory, once for each table. It may hold CreateTable and CreateEventSourceMapping requests, CloudFormation templates, a serverless.yml, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
                     .optional();
     public static final Setting<Boolean> AS_DYNAMODB_LOCAL =
             flag("--as-dynamodb-local", Parsers.SWITCH)
@@ -484,7 +484,7 @@ public final class Setting<T> {
                     .only(Command.START)
                     .notSecret()
                     .help(
-                            "Run a cluster for each of these regions, 5 at most, to test global tables. They share the port and the memory, and a request goes to the region for which it is signed. Each has the folder region-NAME in the data directory, and its metrics have the label 'region'. A seed goes into the first one.")
+                            "Run a cluster for each of these regions, 5 at most, to test global tables. They share the port and the memory, and a request goes to the region for which it is signed. Each has the folder region-NAME in the data directory, and its metrics have the label 'region'. A seed goes into the first one, and its global tables get their replicas.")
                     .orElse(List.of(), "all regions share their tables");
 
     private final SettingDeclaration<?> declared;

@@ -77,7 +77,7 @@ public final class EmbeddedCluster implements RunningServer {
                 region.awaitReadiness();
             }
             if (config.seed().isPresent()) {
-                regions.getFirst().seed(config.seed().get());
+                regions.getFirst().seed(config.seed().get(), regions);
             }
             handler.seeded();
             Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());

@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Setting;
@@ -25,20 +26,27 @@ final class EmbeddedHandler implements ApiHandler {
 
     private final ApiHandler routers;
     private final boolean asDynamoDbLocal;
+    private final boolean hasRegions;
     private final Set<ApiCall> waiting = new LinkedHashSet<>();
     private volatile boolean isSeeded;
 
     EmbeddedHandler(ApiHandler routers, EmbeddedConfig config) {
         this.routers = routers;
         asDynamoDbLocal = config.settings().get(Setting.AS_DYNAMODB_LOCAL);
+        hasRegions = !config.settings().get(Setting.REGIONS).isEmpty();
         isSeeded = config.seed().isEmpty();
     }
 
     @Override
     public void handle(ApiCall call) {
-        if (isSeeded || !takeOver(call)) {
+        if (isSeeded || isBetweenRegions(call) || !takeOver(call)) {
             routers.handle(call);
         }
+    }
+
+    /** The regions of this process call each other to create the seed's replicas. */
+    private boolean isBetweenRegions(ApiCall call) {
+        return hasRegions && call.request() instanceof PeerRequest;
     }
 
     /** Refuses the call or lets it wait. Returns false if the seed has been loaded meanwhile. */

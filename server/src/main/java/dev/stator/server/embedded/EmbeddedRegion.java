@@ -225,10 +225,16 @@ final class EmbeddedRegion {
         Objects.requireNonNull(nodes).awaitLevel();
         health().start();
         triggers.start(Optional.empty()); // A seed waits until its triggers read.
+        link.start(); // It also waits for its replicas.
     }
 
-    /** Loads the seed before any client is served. The next start completes an interrupted load. */
-    void seed(SeedConfig seed) throws StartException, InterruptedException {
+    /**
+     * Loads the seed before any client is served. The next start completes an interrupted load.
+     *
+     * @param regions all of this process, this one first
+     */
+    void seed(SeedConfig seed, List<EmbeddedRegion> regions)
+            throws StartException, InterruptedException {
         List<Credential> credentials = plan.access().credentials();
         String account =
                 credentials.isEmpty()
@@ -236,11 +242,14 @@ final class EmbeddedRegion {
                         : credentials.getFirst().accountId();
         try {
             routers.seed(
-                    seed, plan.directory().map(path -> path.resolve("seed")).orElse(null), account);
+                    seed,
+                    plan.directory().map(path -> path.resolve("seed")).orElse(null),
+                    account,
+                    regions.stream().map(EmbeddedRegion::routers).toList());
         } catch (IOException | SeedException e) {
             throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
         }
-        for (int polls = 0; !indexes.lacksNothing(); polls++) {
+        for (int polls = 0; !regions.stream().allMatch(it -> it.indexes.lacksNothing()); polls++) {
             if (polls == INDEX_POLLS_MAX) {
                 seed.report().accept("the global indexes are still catching up");
                 return;
@@ -257,7 +266,6 @@ final class EmbeddedRegion {
      * @param index of the region among those behind the listener
      */
     void startWatch(ClientListener http, Endpoint bound, int index) {
-        link.start();
         http.server().countInto(index, watch.measures());
         outages.start(health(), _ -> false, false);
         MetricRecorder recorder = new MetricRecorder(health(), bound, host.memory, startedNanos);

@@ -40,6 +40,7 @@ import dev.stator.server.runtime.LocalRequester;
 import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.RouterRunner;
+import dev.stator.server.seed.LocalCalls;
 import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
 import dev.stator.server.transport.Transport;
@@ -50,9 +51,11 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -389,25 +392,27 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /** Loads a seed directory into the cluster through a temporary router. */
-    public void seed(SeedConfig seed, @Nullable Path notes, String accountId)
+    /**
+     * Loads a seed directory into the cluster through temporary routers.
+     *
+     * @param regions the routers of all regions of this process, these first
+     */
+    public void seed(SeedConfig seed, @Nullable Path notes, String accountId, List<Routers> regions)
             throws IOException, InterruptedException, SeedException {
         DefaultEventLoop loop = new DefaultEventLoop();
         try {
-            RouterRunner router = router(SEED, loop);
-            new Seed(
-                            seed,
-                            new LocalRouter(
-                                    router,
-                                    loop,
-                                    new Caller(
-                                            accountId, Caller.INTERNAL_KEY, access.regionName())),
-                            notes)
+            SequencedMap<String, LocalCalls> calls = new LinkedHashMap<>();
+            for (Routers region : regions) {
+                String name = region.access.regionName();
+                Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, name);
+                calls.put(name, new LocalRouter(region.router(SEED, loop), loop, caller));
+            }
+            new Seed(seed, calls, notes)
                     .load(
                             function -> triggerRules.hasFunction(accountId, function),
                             triggerRules.queues().apply(accountId));
         } finally {
-            byInstance.remove(SEED);
+            regions.forEach(region -> region.byInstance.remove(SEED));
             loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
         }
     }

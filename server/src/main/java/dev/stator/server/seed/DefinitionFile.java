@@ -1,77 +1,100 @@
 package dev.stator.server.seed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.stator.server.seed.DefinitionText.JSON;
+import static dev.stator.server.seed.DefinitionText.notJson;
 
 import dev.stator.interchange.files.DescribedTable;
-import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A file that defines tables or triggers and has no items: a CreateTable or
- * CreateEventSourceMapping request, an answer of DescribeTable, or a CloudFormation template.
+ * CreateEventSourceMapping request, an answer of DescribeTable, a CloudFormation template, or a
+ * service of the Serverless Framework, which counts as a template.
  */
 record DefinitionFile(
         boolean isTemplate, List<TableDefinition> tables, List<TriggerDefinition> triggers) {
-    /** A longer file holds items. CloudFormation has the same limit for a template. */
-    private static final int BYTES_MAX = 1 << 20;
+    private static final Pattern NAME = Pattern.compile(".*\\.(json|(?i:ya?ml)|template)");
 
-    private static final Pattern NAME = Pattern.compile(".*\\.(json|ya?ml|template)");
-    private static final JsonMapper JSON = new JsonMapper();
-
-    /** Reads the file; empty if it is of another kind. */
-    static Optional<DefinitionFile> read(Path file, Consumer<String> report)
+    /**
+     * Reads a serverless.yml; empty if the file is of another kind.
+     *
+     * @param included takes the files that it uses, as absolute and normalized paths
+     */
+    static Optional<DefinitionFile> readService(
+            Path file, List<String> regions, Set<Path> included, Consumer<String> report)
             throws IOException, SeedException {
-        if (!NAME.matcher(file.toString()).matches() || !Files.isRegularFile(file)) {
+        String text = textOf(file);
+        JsonNode root =
+                ServerlessFile.mayBeIn(file, text)
+                        ? DefinitionText.parse(file, text)
+                        : JSON.missingNode();
+        if (!root.has("service") || !(root.has("provider") || root.has("resources"))) {
             return Optional.empty();
         }
-        byte[] bytes;
-        try (InputStream in = TextFile.open(file, null, _ -> {})) {
-            bytes = in.readNBytes(BYTES_MAX + 1);
+        ServerlessIncludes includes = new ServerlessIncludes(file);
+        JsonNode template = new ServerlessFile(file, root, includes, report).template();
+        included.addAll(includes.used());
+        DefinitionFile service = ofTemplate(file, template, regions, report);
+        if (service.tables.isEmpty()) {
+            report.accept(file + ": defines no table under resources.Resources");
         }
-        if (bytes.length > BYTES_MAX) {
+        return Optional.of(service);
+    }
+
+    /**
+     * Reads any other definition; empty if the file is of another kind.
+     *
+     * @param regions those of the server; the first gets the tables
+     */
+    static Optional<DefinitionFile> read(Path file, List<String> regions, Consumer<String> report)
+            throws IOException, SeedException {
+        String text = textOf(file);
+        if (Template.mayBeIn(text)) {
+            JsonNode root = DefinitionText.parse(file, text);
+            if (root.path("Resources").isObject()) {
+                return Optional.of(ofTemplate(file, root, regions, report));
+            }
+        }
+        if (!file.toString().endsWith(".json")) {
             return Optional.empty();
         }
-        String text = new String(bytes, UTF_8);
-        boolean isJson = file.toString().endsWith(".json");
         try {
-            if (Template.mayBeIn(text)) {
-                // Items can mention a template's words too, and many may follow the first.
-                JsonNode root =
-                        isJson || text.stripLeading().startsWith("{")
-                                ? JSON.reader()
-                                        .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                                        .readTree(text)
-                                : TemplateYaml.read(text, file.toString());
-                if (root.path("Resources").isObject()) {
-                    Template template = new Template(file.toString(), root, report);
-                    List<TriggerDefinition> triggers = new ArrayList<>();
-                    return Optional.of(
-                            new DefinitionFile(true, template.tables(triggers), triggers));
-                }
-            }
-            if (isJson && !text.contains("\"KeySchema\"")) {
-                return trigger(file, text, report);
-            }
-            return isJson ? single(file, JSON.readTree(text), report) : Optional.empty();
+            return text.contains("\"KeySchema\"")
+                    ? single(file, JSON.readTree(text), report)
+                    : trigger(file, text, report);
         } catch (JacksonException e) {
             throw new SeedException(notJson(file, e));
         }
+    }
+
+    /** Returns no text for a file that cannot be a definition. */
+    private static String textOf(Path file) throws IOException {
+        return NAME.matcher(file.toString()).matches() && Files.isRegularFile(file)
+                ? DefinitionText.read(file).orElse("")
+                : "";
+    }
+
+    private static DefinitionFile ofTemplate(
+            Path file, JsonNode root, List<String> regions, Consumer<String> report)
+            throws SeedException {
+        List<TriggerDefinition> triggers = new ArrayList<>();
+        Template template = new Template(file.toString(), root, regions, report);
+        return new DefinitionFile(true, template.tables(triggers), triggers);
     }
 
     /** Refuses no file, because items can have the members of a request too. */
@@ -98,11 +121,6 @@ record DefinitionFile(
             report.accept(notJson(file, e));
         }
         return Optional.empty();
-    }
-
-    private static String notJson(Path file, JacksonException e) {
-        String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
-        return file + line + ": not JSON: " + e.getOriginalMessage();
     }
 
     private static Optional<DefinitionFile> single(

@@ -4,6 +4,7 @@ import dev.stator.interchange.Shown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -32,8 +33,16 @@ final class Intrinsics {
                     ".*(Specification|Throughput|Settings)|Table(Name|Class)|BillingMode|Tags"
                             + "|DeletionProtectionEnabled|ResourcePolicy|KMSMasterKeyId");
 
+    /** A dynamic reference, or a variable of the Serverless Framework or one of its plugins. */
+    private static final Pattern DYNAMIC =
+            Pattern.compile(
+                    "\\{\\{resolve:|#\\{AWS::|\\$\\{+\\s*((self|opt|env|sls|param|ssm|cf):|file\\()");
+
+    private static final String UNKNOWN = "Fn::Unknown";
+
     private final String file;
     private final JsonNode template;
+    private final Optional<String> region;
     private long work;
 
     /** A value that only a deployment knows. */
@@ -46,8 +55,31 @@ final class Intrinsics {
     }
 
     Intrinsics(String file, JsonNode template) {
+        this(file, template, Optional.empty());
+    }
+
+    /**
+     * @param region the value of {@code AWS::Region}
+     */
+    Intrinsics(String file, JsonNode template, Optional<String> region) {
         this.file = file;
         this.template = template;
+        this.region = region;
+    }
+
+    /** Returns what stands in a template for a value that cannot be resolved. */
+    static JsonNode unknown(String reason) {
+        return NODES.objectNode().put(UNKNOWN, reason);
+    }
+
+    /** Returns the reason if the value is such a one. */
+    static Optional<String> whyUnknown(JsonNode value) {
+        return value.path(UNKNOWN).stringValueOpt();
+    }
+
+    /** Returns the first such value at any depth of a tree that shares no nodes. */
+    static Optional<JsonNode> unknownIn(JsonNode tree) {
+        return Optional.ofNullable(tree.findParent(UNKNOWN));
     }
 
     /**
@@ -168,6 +200,7 @@ final class Intrinsics {
                 case "Fn::Not" -> truth(!text(first).equals("true"));
                 case "Fn::And" -> truth(!texts(value(arguments)).contains("false"));
                 case "Fn::Or" -> truth(texts(value(arguments)).contains("true"));
+                case UNKNOWN -> throw new UnresolvedException(arguments.asString(""));
                 default ->
                         throw new UnresolvedException(
                                 "a seed cannot resolve " + Shown.text(function));
@@ -186,6 +219,9 @@ final class Intrinsics {
         private JsonNode reference(String name) throws UnresolvedException, SeedException {
             if (name.equals("AWS::NoValue")) {
                 return NODES.nullNode();
+            }
+            if (name.equals("AWS::Region") && region.isPresent()) {
+                return string(region.get());
             }
             JsonNode parameter = template.path("Parameters").path(name);
             String type = parameter.path("Type").asString("");
@@ -270,7 +306,7 @@ final class Intrinsics {
 
         private JsonNode string(String text) throws UnresolvedException, SeedException {
             spend(text.length());
-            if (text.contains("{{resolve:")) {
+            if (DYNAMIC.matcher(text).find()) {
                 throw new UnresolvedException("only a deployment knows " + Shown.text(text));
             }
             return NODES.stringNode(text);

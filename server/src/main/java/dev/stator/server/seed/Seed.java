@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,23 +27,27 @@ public final class Seed {
     private static final long POLL_MILLIS = 20;
 
     private final Path directory;
+    private final SequencedMap<String, LocalCalls> regions;
     private final LocalCalls calls;
     private final SeedNotes notes;
     private final Consumer<String> report;
 
     /**
+     * @param regions those of the server; the first gets the seed, and the others replicas
      * @param notes where to remember what was loaded; null where the data does not outlive the
      *     process
      */
-    public Seed(SeedConfig config, LocalCalls calls, @Nullable Path notes) throws IOException {
+    public Seed(SeedConfig config, SequencedMap<String, LocalCalls> regions, @Nullable Path notes)
+            throws IOException {
         this.directory = config.path();
         this.report = config.report();
-        this.calls = calls;
+        this.regions = regions;
+        this.calls = regions.firstEntry().getValue();
         this.notes = new SeedNotes(notes);
     }
 
     /**
-     * Makes what is not there yet, and loads its items. Triggers come last.
+     * Makes what is not there yet, and loads its items. Replicas follow, and triggers come last.
      *
      * @param hasFunction whether the seed's account may invoke a function of that name
      * @param queues the ARNs of that account's queues
@@ -50,15 +55,23 @@ public final class Seed {
     public void load(Predicate<String> hasFunction, List<String> queues)
             throws IOException, InterruptedException, SeedException {
         try {
-            SeedFolder folder = new SeedFolder(directory, report);
+            SeedFolder folder = new SeedFolder(directory, List.copyOf(regions.keySet()), report);
+            List<TableDefinition> global = new ArrayList<>();
             for (TableDefinition table : folder.tables()) {
                 if (notes.isDone(table.name())) {
                     report.accept(
                             table.name()
                                     + ": seeded by an earlier start; its files are not loaded");
+                } else if (load(table, folder.sources(table.name()))
+                        && !table.replicas().isEmpty()) {
+                    global.add(table);
                 } else {
-                    load(table, folder.sources(table.name()));
+                    notes.finish(table.name());
                 }
+            }
+            new SeedReplicas(regions, report).create(global);
+            for (TableDefinition table : global) {
+                notes.finish(table.name());
             }
             new SeedTriggers(calls, notes, hasFunction, queues, report).create(folder);
         } catch (UnreadableFileException e) {
@@ -66,7 +79,8 @@ public final class Seed {
         }
     }
 
-    private void load(TableDefinition table, List<Source> sources)
+    /** Returns false if the table was there before the seed. */
+    private boolean load(TableDefinition table, List<Source> sources)
             throws IOException, InterruptedException, SeedException {
         String name = table.name();
         boolean isThere = calls.describe(name).isPresent();
@@ -92,10 +106,10 @@ public final class Seed {
             if (table.timeToLive().isPresent()) {
                 enable(table.timeToLive().get(), name);
             }
-        } else {
-            report.accept(name + ": was there before the seed, and stays as it is");
+            return true;
         }
-        notes.finish(name);
+        report.accept(name + ": was there before the seed, and stays as it is");
+        return false;
     }
 
     private void enable(ApiRequest timeToLive, String table)

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * <pre>
  * people.json     a CreateTable request or a description: defines, say, the table "people"
  * template.yaml   a CloudFormation template: defines its tables
+ * serverless.yml  a service of the Serverless Framework: the same, with the files that it includes
  * people.csv      items of that table, in any format that 'stator import' reads
  * people/         a folder of such files, or an export
  * dump/           a dynamodump: tables and their items
@@ -42,6 +43,7 @@ final class SeedFolder {
             Pattern.compile("(?i).*(~|\\.(bak|backup|old|orig|tmp|swp|save|rej)(\\..*)?)");
 
     private final Consumer<String> report;
+    private final Set<Path> included = new HashSet<>();
     private final Map<String, TableDefinition> tables = new TreeMap<>();
     private final Map<String, List<Source>> sources = new HashMap<>();
     private final Map<String, TriggerDefinition> triggers = new TreeMap<>();
@@ -55,14 +57,16 @@ final class SeedFolder {
 
     /**
      * @param path a directory, or one file that defines tables
+     * @param regions those of the server; the first gets the tables
      */
-    SeedFolder(Path path, Consumer<String> report) throws IOException, SeedException {
+    SeedFolder(Path path, List<String> regions, Consumer<String> report)
+            throws IOException, SeedException {
         this.report = report;
         if (!Files.exists(path)) {
             throw new SeedException(path + " is no directory");
         }
         List<Path> others =
-                readDefinitions(Files.isDirectory(path) ? entries(path) : List.of(path));
+                readDefinitions(Files.isDirectory(path) ? entries(path) : List.of(path), regions);
         for (Path entry : readDescribed(others)) {
             assign(entry);
         }
@@ -70,7 +74,7 @@ final class SeedFolder {
             throw new SeedException(
                     path
                             + " has no CreateTable request, a file like people.json, and no table of a"
-                            + " CloudFormation template, dynamodump or NoSQL Workbench model");
+                            + " CloudFormation template, serverless.yml, dynamodump or NoSQL Workbench model");
         }
     }
 
@@ -93,11 +97,19 @@ final class SeedFolder {
     }
 
     /** Returns the other entries. A file for one table overrides a template. */
-    private List<Path> readDefinitions(List<Path> entries) throws IOException, SeedException {
+    private List<Path> readDefinitions(List<Path> entries, List<String> regions)
+            throws IOException, SeedException {
         List<DefinitionFile> files = new ArrayList<>();
         List<Path> others = new ArrayList<>();
+        List<Path> rest = new ArrayList<>();
         for (Path entry : entries) {
-            DefinitionFile.read(entry, report).ifPresentOrElse(files::add, () -> others.add(entry));
+            DefinitionFile.readService(entry, regions, included, report)
+                    .ifPresentOrElse(files::add, () -> rest.add(entry));
+        }
+        rest.removeIf(entry -> included.contains(entry.toAbsolutePath().normalize()));
+        for (Path entry : rest) {
+            DefinitionFile.read(entry, regions, report)
+                    .ifPresentOrElse(files::add, () -> others.add(entry));
         }
         files.sort(Comparator.comparing(file -> !file.isTemplate()));
         for (DefinitionFile file : files) {
@@ -205,15 +217,22 @@ final class SeedFolder {
             }
         }
         if (named.isEmpty()) {
-            report.accept(
-                    entry
-                            + ": not used: it is named after no table, and is no table definition of at most 1 MiB");
+            report.accept(entry + ": " + whyUnused(entry));
         } else if (!unknown.isEmpty()) {
             report.accept(
                     entry
                             + ": rows for tables without a definition are left out: "
                             + Shown.names(unknown));
         }
+    }
+
+    private String whyUnused(Path entry) {
+        if (name(entry).matches("serverless\\.[cm]?[jt]s")) {
+            return "not used: a seed runs no code; save the output of 'serverless print' as serverless.yml";
+        }
+        return included.stream().anyMatch(it -> it.startsWith(entry.toAbsolutePath().normalize()))
+                ? "only its included files are used"
+                : "not used: it is named after no table, and is no table definition of at most 1 MiB";
     }
 
     private Set<String> tablesNamedIn(Path file) throws IOException {

@@ -8,6 +8,7 @@ import dev.stator.core.operations.tables.CreateTableRequest;
 import dev.stator.interchange.Shown;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.ApiJson;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -20,12 +21,14 @@ import tools.jackson.databind.node.ObjectNode;
  * @param origin the file that defines it, for messages
  * @param alias a second name that its files with items may have, such as a logical id
  * @param timeToLive the request that turns it on, where the definition asks for that
+ * @param replicas those in other regions than the one that gets the seed
  */
 record TableDefinition(
         String origin,
         Optional<String> alias,
         CreateTableRequest request,
-        Optional<ApiRequest> timeToLive) {
+        Optional<ApiRequest> timeToLive,
+        List<ReplicaDefinition> replicas) {
     static final String THROUGHPUT = "ProvisionedThroughput";
     static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
     static final String ON_DEMAND = "PAY_PER_REQUEST";
@@ -57,7 +60,8 @@ record TableDefinition(
                     (CreateTableRequest) request(Operation.CREATE_TABLE, table),
                     table.path("TimeToLiveSpecification").path("Enabled").asBoolean(false)
                             ? Optional.of(request(Operation.UPDATE_TIME_TO_LIVE, table))
-                            : Optional.empty());
+                            : Optional.empty(),
+                    List.of());
         } catch (ApiException e) {
             throw new SeedException(origin + " is no CreateTable request: " + e.error().message());
         }
@@ -97,7 +101,11 @@ record TableDefinition(
     }
 
     TableDefinition withAlias(String name) {
-        return new TableDefinition(origin, Optional.of(name), request, timeToLive);
+        return new TableDefinition(origin, Optional.of(name), request, timeToLive, replicas);
+    }
+
+    TableDefinition withReplicas(List<ReplicaDefinition> others) {
+        return new TableDefinition(origin, alias, request, timeToLive, others);
     }
 
     /** A description shows -1 for a limit that was lifted, which CreateTable refuses. */
@@ -122,8 +130,8 @@ record TableDefinition(
         return wasThere;
     }
 
-    private static ApiRequest request(Operation operation, ObjectNode table) {
-        byte[] text = table.toString().getBytes(UTF_8);
+    static ApiRequest request(Operation operation, ObjectNode members) {
+        byte[] text = members.toString().getBytes(UTF_8);
         return new ApiJson().read(operation, text, 0, text.length);
     }
 }

@@ -20,6 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Turns the tables among the resources of a CloudFormation template into CreateTable requests. */
 final class Template {
     private static final String SIMPLE_TABLE = "AWS::Serverless::SimpleTable";
+    private static final String GLOBAL_TABLE = "AWS::DynamoDB::GlobalTable";
+    private static final String REPLICAS = "Replicas";
     private static final Pattern TABLE_TYPE =
             Pattern.compile("AWS::DynamoDB::(Global)?Table|" + SIMPLE_TABLE);
     private static final Pattern OF_TABLE =
@@ -27,6 +29,7 @@ final class Template {
                     "Table(Name|Class)|AttributeDefinitions|KeySchema|PrimaryKey|BillingMode|Tags|VectorIndexes"
                             + "|(Local|Global)SecondaryIndexes|(Provisioned|OnDemand|Warm)Throughput"
                             + "|(Stream|SSE|TimeToLive)Specification|DeletionProtectionEnabled");
+    private static final Pattern OF_GLOBAL_TABLE = Pattern.compile(OF_TABLE + "|" + REPLICAS);
     private static final Pattern OF_INDEX =
             Pattern.compile("IndexName|KeySchema|Projection|(Provisioned|OnDemand|Warm)Throughput");
     private static final Pattern OF_STREAM = Pattern.compile("StreamViewType");
@@ -40,13 +43,18 @@ final class Template {
     private final String file;
     private final JsonNode root;
     private final Intrinsics intrinsics;
+    private final TemplateReplicas replicas;
     private final Consumer<String> report;
 
-    Template(String file, JsonNode root, Consumer<String> report) {
+    /**
+     * @param regions those of the server; the first gets the tables
+     */
+    Template(String file, JsonNode root, List<String> regions, Consumer<String> report) {
         this.file = file;
         this.root = root;
         this.report = report;
         intrinsics = new Intrinsics(file, root);
+        replicas = new TemplateReplicas(file, root, regions);
     }
 
     /** Returns whether a text has the words of a template with a table. */
@@ -83,10 +91,12 @@ final class Template {
         if (!intrinsics.isWanted(resource, "table", notes)) {
             return Optional.empty();
         }
+        JsonNode properties = resource.path("Properties");
+        boolean isGlobal = resource.path("Type").asString("").equals(GLOBAL_TABLE);
         ObjectNode table;
         try {
-            JsonNode properties = only(OF_TABLE, resource.path("Properties"), "", notes);
-            table = (ObjectNode) intrinsics.resolve(properties, notes);
+            ObjectNode known = only(isGlobal ? OF_GLOBAL_TABLE : OF_TABLE, properties, "", notes);
+            table = (ObjectNode) intrinsics.resolve(known.without(REPLICAS), notes);
         } catch (UnresolvedException e) {
             notes.accept("the table is left out: " + e.getMessage());
             return Optional.empty();
@@ -102,15 +112,24 @@ final class Template {
         convertIndexes(table, notes);
         convertSpecifications(table, notes);
         chooseBillingMode(table, notes);
-        return Optional.of(TableDefinition.ofRequest(origin, table, report).withAlias(id));
+        List<ReplicaDefinition> others =
+                isGlobal ? replicas.read(properties.path(REPLICAS), table, notes) : List.of();
+        return Optional.of(
+                TableDefinition.ofRequest(origin, table, report)
+                        .withAlias(id)
+                        .withReplicas(others));
     }
 
-    /** Returns the members of an object that have known names, and names the others. */
+    /**
+     * Returns the members of an object that have known names, and names the others. An object that
+     * is unknown as a whole stays so.
+     */
     static ObjectNode only(Pattern known, JsonNode object, String prefix, Consumer<String> notes) {
         ObjectNode kept = JsonNodeFactory.instance.objectNode();
         List<String> others = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
-            if (known.matcher(member.getKey()).matches()) {
+            if (known.matcher(member.getKey()).matches()
+                    || Intrinsics.whyUnknown(object).isPresent()) {
                 kept.set(member.getKey(), member.getValue());
             } else {
                 others.add(prefix + member.getKey());

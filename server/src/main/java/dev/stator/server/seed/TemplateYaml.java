@@ -1,11 +1,15 @@
 package dev.stator.server.seed;
 
 import dev.stator.interchange.Shown;
+import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.AliasEvent;
@@ -24,17 +28,25 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads a CloudFormation template in YAML as the JSON that it stands for: {@code !Sub x} becomes
- * {@code {"Fn::Sub":"x"}}. Scalars stay text. An alias shares the node of its anchor, so the tree
- * takes no more memory than the text does, and whoever walks it has to bound the walk.
+ * {@code {"Fn::Sub":"x"}}. A scalar is a number or boolean only where that prints as the same text.
+ * An alias shares the node of its anchor, so the tree takes little more memory than the text does,
+ * and whoever walks it has to bound the walk. The library resolves merge keys only in its own tree,
+ * and without a bound.
  */
 final class TemplateYaml {
     private static final int DEPTH_MAX = 100;
+
+    /** Counts the members that merge keys copy, and the mappings that they name. */
+    private static final int MERGED_MAX = 20_000;
+
+    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}(\\.\\d{1,18})?");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Set<String> NULLS = Set.of("", "~", "null");
 
     private final Iterator<Event> events;
     private final String file;
     private final Map<String, JsonNode> anchors = new HashMap<>();
+    private int merged;
 
     private TemplateYaml(String text, String file) {
         // The library fails where a surrogate pair crosses the end of its buffer.
@@ -83,11 +95,8 @@ final class TemplateYaml {
         }
         JsonNode node;
         if (event instanceof ScalarEvent scalar) {
-            boolean isNull = scalar.isPlain() && NULLS.contains(scalar.getValue());
-            node =
-                    tagged(
-                            scalar.getTag(),
-                            isNull ? NODES.nullNode() : NODES.stringNode(scalar.getValue()));
+            String text = scalar.getValue();
+            node = tagged(scalar.getTag(), scalar.isPlain() ? plain(text) : NODES.stringNode(text));
         } else {
             node =
                     tagged(
@@ -98,13 +107,56 @@ final class TemplateYaml {
         return node;
     }
 
+    /** Returns the value of a scalar without quotes. */
+    static JsonNode plain(String text) {
+        if (NULLS.contains(text)) {
+            return NODES.nullNode();
+        }
+        if (text.equals("true") || text.equals("false")) {
+            return NODES.booleanNode(text.equals("true"));
+        }
+        return NUMBER.matcher(text).matches() && new BigDecimal(text).toString().equals(text)
+                ? NODES.numberNode(new BigDecimal(text))
+                : NODES.stringNode(text);
+    }
+
+    /** A mapping's own members override merged ones, wherever the merge key stands. */
     private ObjectNode mapping(int depth) throws SeedException {
         ObjectNode members = NODES.objectNode();
+        ObjectNode inherited = NODES.objectNode();
         while (events.next() instanceof NodeEvent key) {
             String name = value(key, depth + 1).asString("");
-            members.set(name, value((NodeEvent) events.next(), depth + 1));
+            JsonNode value = value((NodeEvent) events.next(), depth + 1);
+            if (name.equals("<<") && key instanceof ScalarEvent scalar && scalar.isPlain()) {
+                merge(key, value, inherited);
+            } else {
+                members.set(name, value);
+            }
         }
-        return members;
+        return inherited.isEmpty() ? members : inherited.setAll(members);
+    }
+
+    /** The first mapping of a list wins. Readers of YAML disagree about which of two keys does. */
+    private void merge(Event key, JsonNode value, ObjectNode inherited) throws SeedException {
+        Set<String> seen = new HashSet<>();
+        for (JsonNode source : value.isArray() ? value : List.of(value)) {
+            if (!source.isObject()) {
+                throw refusal(key, "the merge key << takes a mapping or a list of mappings");
+            }
+            merged += 1 + source.size();
+            if (merged > MERGED_MAX) {
+                throw refusal(key, "merge keys copy more than " + MERGED_MAX + " members");
+            }
+            for (Map.Entry<String, JsonNode> member : source.properties()) {
+                if (seen.add(member.getKey())
+                        && inherited.replace(member.getKey(), member.getValue()) != null) {
+                    throw refusal(
+                            key,
+                            "two merge keys give %s; write <<: [*first, *second]"
+                                    .formatted(Shown.text(member.getKey())));
+                }
+            }
+        }
     }
 
     private ArrayNode sequence(int depth) throws SeedException {

@@ -47,7 +47,7 @@ class SeedFolderTest {
     }
 
     private SeedFolder read() throws IOException, SeedException {
-        return new SeedFolder(seed, said::add);
+        return new SeedFolder(seed, List.of("us-east-1"), said::add);
     }
 
     private String named(String expression) throws IOException, SeedException {
@@ -76,6 +76,7 @@ class SeedFolderTest {
                         "!Sub ${AWS::StackName}-a",
                         "!ImportValue x",
                         "!Ref AWS::NoValue",
+                        "${self:custom.name}",
                         "'{{resolve:ssm:name}}'")) {
             assertThat(named(name)).as(name).isEqualTo("Logical");
         }
@@ -133,6 +134,71 @@ class SeedFolderTest {
             aliases.append(", &a%d [*a%d, *a%d]".formatted(i, i - 1, i - 1));
         }
         assertThatThrownBy(() -> named(aliases + "]")).hasMessageContaining("more than 4 MB");
+    }
+
+    private String merged(String properties) throws IOException, SeedException {
+        write(
+                "template.yml",
+                """
+                Metadata: [&a {TableName: first}, &b {TableName: second}, &c {<<: *b}]
+                Resources: {Own: {Type: "AWS::Serverless::SimpleTable", Properties: {%s}}}
+                """
+                        .formatted(properties));
+        return read().tables().iterator().next().name();
+    }
+
+    @Test
+    void ownMembersOverrideMergedOnesAndTheFirstMappingTheSecond() throws Exception {
+        assertThat(merged("<<: *c")).isEqualTo("second");
+        assertThat(merged("<<: [*a, *b]")).isEqualTo("first");
+        assertThat(merged("TableName: own, <<: *a")).isEqualTo("own");
+        assertThat(merged("<<: *a, <<: {Tags: {}}")).isEqualTo("first");
+        assertThat(said).isEmpty();
+        assertThat(merged("'<<': *a")).isEqualTo("Own");
+    }
+
+    @Test
+    void wrongAndExcessiveMergesAreRefused() {
+        assertThatThrownBy(() -> merged("<<: a")).hasMessageContaining(":2: the merge key <<");
+        assertThatThrownBy(() -> merged("<<: *a, <<: *b"))
+                .hasMessageContaining("two merge keys give TableName");
+        StringBuilder growing = new StringBuilder("m0: &m0 {}");
+        for (int i = 1; i < 300; i++) {
+            growing.append(", m%1$d: &m%1$d {k%1$d: v, <<: *m%2$d}".formatted(i, i - 1));
+        }
+        assertThatThrownBy(() -> merged(growing.toString()))
+                .hasMessageContaining("more than 20000 members");
+    }
+
+    @Test
+    void replicasAreThoseInTheServersRegions() throws Exception {
+        write(
+                "template.yml",
+                """
+                Resources:
+                  Global:
+                    Type: AWS::DynamoDB::GlobalTable
+                    Properties:
+                      KeySchema: [{AttributeName: id, KeyType: HASH}]
+                      AttributeDefinitions: [{AttributeName: id, AttributeType: S}]
+                      Replicas:
+                        - {Region: !Ref "AWS::Region", DeletionProtectionEnabled: true}
+                        - {Region: b, KinesisStreamSpecification: {}}
+                        - {Region: b}
+                        - {Region: elsewhere}
+                        - {Region: !ImportValue region}
+                """);
+        assertThat(new SeedFolder(seed, List.of("a", "b", "c"), said::add).tables())
+                .flatMap(TableDefinition::replicas)
+                .extracting(ReplicaDefinition::region)
+                .containsExactly("b");
+        assertThat(String.join("\n", said))
+                .contains(
+                        "b.KinesisStreamSpecification",
+                        "a second replica in b",
+                        "--regions lacks elsewhere",
+                        "a replica is left out: a seed cannot resolve Fn::ImportValue")
+                .doesNotContain("also in");
     }
 
     @Test

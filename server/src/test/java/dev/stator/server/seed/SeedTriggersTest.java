@@ -41,7 +41,7 @@ class SeedTriggersTest {
 
     private List<TriggerDefinition> read(String resources) throws IOException, SeedException {
         Files.writeString(seed.resolve("template.yaml"), TEMPLATE + resources);
-        return List.copyOf(new SeedFolder(seed, said::add).triggers());
+        return List.copyOf(new SeedFolder(seed, List.of("us-east-1"), said::add).triggers());
     }
 
     @ParameterizedTest
@@ -155,7 +155,7 @@ class SeedTriggersTest {
                 .extracting(TriggerDefinition::origin)
                 .containsExactly(trigger.toString());
         assertThat(said).anyMatch(line -> line.endsWith("defines the same trigger"));
-        assertThat(new SeedFolder(seed, said::add).sources("people"))
+        assertThat(new SeedFolder(seed, List.of("us-east-1"), said::add).sources("people"))
                 .containsExactly(new SeedFolder.Source(items, false));
     }
 }
