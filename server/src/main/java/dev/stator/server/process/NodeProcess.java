@@ -122,6 +122,7 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<Triggers> triggers = Optional.empty();
     private volatile Optional<RegionLinks> link = Optional.empty();
     private volatile Optional<CredentialComparison> comparison = Optional.empty();
+    private volatile Optional<IssuerKeys> issuerKeys = Optional.empty();
     private final SilentNodes silentNodes;
 
     /** The started parts, which are closed in reverse order. */
@@ -300,6 +301,7 @@ final class NodeProcess implements RunningServer {
     }
 
     private void watchCredentials(AccessKeys keys, NodeId self, Genesis genesis, NodeNews news) {
+        issuerKeys = Optional.of(keys.issuerKeys());
         keys.issuerKeys().start(() -> issuerKeysDirectory(news.levels()));
         watch.alarms().add(keys::conditions);
         if (config.self().roles().has(NodeRole.ROUTER)) {
@@ -556,6 +558,7 @@ final class NodeProcess implements RunningServer {
         node.ifPresent(runtime -> runtime.raise(level));
         toOthers.ifPresent(RpcTransport::tellLevels);
         security.tls().ifPresent(tls -> tls.levelInForce(level));
+        issuerKeys.ifPresent(IssuerKeys::refreshAll); // They may not have been saved so far.
     }
 
     private RpcTransport.Io io(MultiThreadIoEventLoopGroup group) {

@@ -111,6 +111,13 @@ public final class IssuerKeys implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
+    /** Has all keys fetched and saved soon, and does not wait for that. */
+    public void refreshAll() {
+        for (FetchedKeys fetched : byId.values()) {
+            var _ = fetched.refresh();
+        }
+    }
+
     /** Returns whether the issuer may have keys that could not be fetched. */
     boolean isFailing(Issuer issuer) {
         return fetchedOf(issuer).filter(FetchedKeys::isFailing).isPresent();
