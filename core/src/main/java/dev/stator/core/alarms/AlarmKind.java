@@ -399,6 +399,20 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
                     "The node cannot fetch the keys of an issuer of web tokens from its `keysUrl`. It keeps the keys that it fetched last, so it refuses tokens of a newer key, and accepts those of a withdrawn one.",
                     "The alarm names the cause. Repair the issuer or the network, or correct `keysUrl`, `authority` or `proxy`. The node retries every 10 s. Meanwhile, `keysFile` can take the URL's place.",
                     List.of("the keys of the issuer … cannot be fetched from"))),
+    ROUTER_WITHOUT_KEYS(
+            "RouterWithoutKeys",
+            Severity.CRITICAL,
+            0,
+            new Help(
+                    "A router accepts any access key, while another requires keys. Whoever reaches it can read and change all tables, and make operators' calls.",
+                    "Stop the router that the alarm names, and start it with the others' `credentialsFile`. While you [turn keys on](../operate/security.md#require-access-keys), the alarm fires until the last router has restarted.")),
+    AUDIT_SETTINGS_DIFFER(
+            "AuditSettingsDiffer",
+            Severity.WARNING,
+            120,
+            new Help(
+                    "Routers differ in `auditLog`, `auditTables` or `auditLogSize`, so whether a call's record exists depends on the router that received it.",
+                    "Give every router the same settings, and restart those that you have changed.")),
     HISTORY_NOT_WRITTEN(
             "HistoryNotWritten",
             Severity.WARNING,

@@ -250,6 +250,12 @@ public final class FeatureLevel {
     /** A node saves the keys that it has fetched from issuers of web tokens. */
     public static final int ISSUER_KEYS = 11;
 
+    /** Routers tell each other their audit settings. */
+    public static final int AUDIT_SETTINGS = 11;
+
+    /** The record of a table that is being restored has the tags and the policy of its stream. */
+    public static final int RESTORED_STREAMS = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

@@ -67,6 +67,7 @@ public sealed interface Message
                 CanaryMessage,
                 HealingMessage,
                 Message.CredentialsDigest,
+                Message.AuditSettings,
                 AdminMessage {
 
     /** Marks a message that a storage node gives to the shard of this group. */
@@ -91,10 +92,22 @@ public sealed interface Message
         }
     }
 
-    /** Tells another router which credentials the sender has in force. The process takes it. */
+    /** Marks a message by which routers compare their settings. The process takes it. */
+    sealed interface OfRouterSettings {}
+
+    /** Tells another router which credentials the sender has in force. */
     @Tag(value = 97, since = 10)
     @To({})
-    record CredentialsDigest(String digest) implements Message {}
+    record CredentialsDigest(String digest) implements Message, OfRouterSettings {}
+
+    /**
+     * Tells another router what the sender's audit log records.
+     *
+     * @param summary is equal where the settings are, and is shown to operators
+     */
+    @Tag(value = 98, since = FeatureLevel.AUDIT_SETTINGS)
+    @To({})
+    record AuditSettings(String summary) implements Message, OfRouterSettings {}
 
     /** Between a leader and the members whose copies it compares. */
     @Tag(value = 41, since = FeatureLevel.SCRUB)

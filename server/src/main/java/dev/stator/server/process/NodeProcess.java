@@ -121,8 +121,8 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<Routers> routers = Optional.empty();
     private volatile Optional<Triggers> triggers = Optional.empty();
     private volatile Optional<RegionLinks> link = Optional.empty();
-    private volatile Optional<CredentialComparison> comparison = Optional.empty();
     private volatile Optional<IssuerKeys> issuerKeys = Optional.empty();
+    private volatile Optional<RouterComparison> comparison = Optional.empty();
     private final SilentNodes silentNodes;
 
     /** The started parts, which are closed in reverse order. */
@@ -305,16 +305,15 @@ final class NodeProcess implements RunningServer {
         keys.issuerKeys().start(() -> issuerKeysDirectory(news.levels()));
         watch.alarms().add(keys::conditions);
         if (config.self().roles().has(NodeRole.ROUTER)) {
-            var part = new CredentialComparison(self, genesis.clusterId(), news.transport());
+            var part = new RouterComparison(self, genesis.clusterId(), settings, news.transport());
             comparison = Optional.of(part);
             watch.alarms()
                     .add(() ->
-                            news.levels().inForce() < FeatureLevel.POLICIES
-                                    ? List.of()
-                                    : part.look(
-                                            keys.identities().digest(),
-                                            news.nodes().present().nodes(),
-                                            System.nanoTime()));
+                            part.look(
+                                    keys.identities().digest(),
+                                    news.nodes().present().nodes(),
+                                    news.levels().inForce(),
+                                    System.nanoTime()));
         }
     }
 
@@ -596,7 +595,7 @@ final class NodeProcess implements RunningServer {
             routers.ifPresent(all -> all.deliver(envelope));
         } else if (envelope.message() instanceof CanaryMessage message) {
             canaries.ifPresent(own -> own.receive(envelope.from().node(), message));
-        } else if (envelope.message() instanceof Message.CredentialsDigest told) {
+        } else if (envelope.message() instanceof Message.OfRouterSettings told) {
             comparison.ifPresent(
                     own -> own.receive(envelope.from().node(), told, System.nanoTime()));
         } else if (Watch.isAsked(envelope)) {

@@ -25,7 +25,7 @@ public record MessageKind(Class<?> type) {
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
                     && kind.type() != Message.Bundle.class // A transport's own affair.
-                    && kind.type() != Message.CredentialsDigest.class
+                    && !Message.OfRouterSettings.class.isAssignableFrom(kind.type())
                     && !CanaryMessage.class.isAssignableFrom(kind.type())
                     && !TokenMessage.class.isAssignableFrom(kind.type())
                     && kind.type() != Message.BetweenNodes.class) {

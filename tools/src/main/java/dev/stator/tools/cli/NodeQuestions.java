@@ -56,14 +56,14 @@ final class NodeQuestions {
         private final OptionSpec replicas =
                 Flags.flag(
                         "--replicas",
-                        "Check only the replicas, and not the archive, backups or other regions.");
+                        "Check only the replicas, and not the archive, backups, access keys or other regions.");
 
         HealthCheck(Terminal terminal) {
             super(
                     terminal,
                     "health",
                     "Checks the replicas of every partition, and the archive.",
-                    "Run it before you stop a node. A cluster is healthy if every partition has a leader and three complete replicas, the archive works and has lost nothing, and global tables reach their other regions. Problems are listed with the worst first; docs/reference/alarms.md says what to do about each.",
+                    "Run it before you stop a node. A cluster is healthy if every partition has a leader and three complete replicas, the archive works and has lost nothing, global tables reach their other regions, and all routers or none require access keys. Problems are listed with the worst first; docs/reference/alarms.md says what to do about each.",
                     "Each check asks every node, and waits 2 s for it. It reads no items, so it reports damage only after a node has detected it. A table that is being created is unhealthy until its replicas exist.",
                     "In JSON, Status is HEALTHY, UNHEALTHY or UNKNOWN, and each entry of Problems has a Kind. A problem names at most ten tables and ten partitions. OldestVerificationSeconds and ScrubFindings describe the scrub, and HasArchive and ArchiveLagSeconds the archive. Remarks, if present, lists notes that do not change the status.");
             exitCodes(

@@ -113,15 +113,13 @@ final class UpgradeCheck implements AutoCloseable {
                                 .formatted(baseline.at().truncatedTo(ChronoUnit.SECONDS), file)
                         : "there is no earlier check in " + file + " to compare latency with");
         noteGaps(health, nodes, reading, notes);
-        List<String> reasons = new ArrayList<>(failures);
-        if (!settings.accepts()) {
-            reasons.addAll(baseline.rises(reading, settings.latencyFactor()));
+        List<String> rises =
+                settings.accepts() ? List.of() : baseline.rises(reading, settings.latencyFactor());
+        Advice advice = Advice.of(failures, rises, notes, reading);
+        if (advice.verdict() == Verdict.GO) {
+            baseline.with(reading, Instant.now()).write(file);
         }
-        if (!reasons.isEmpty()) {
-            return new Advice(Verdict.STOP, reasons, notes, reading);
-        }
-        baseline.with(reading, Instant.now()).write(file);
-        return new Advice(Verdict.GO, List.of(), notes, reading);
+        return advice;
     }
 
     /**

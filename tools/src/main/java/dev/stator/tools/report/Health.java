@@ -39,7 +39,7 @@ import tools.jackson.core.json.JsonFactory;
  * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
  * leader and three whole replicas that keep up with it; the system group counts as a partition. The
  * scrub must have no open finding, and must not be overdue. An archive must have no loss and no
- * open finding, and must keep up.
+ * open finding, and must keep up. Either all routers ask for keys, or none.
  */
 public final class Health {
     /** The alarms about files without which a node does not start, and what those files hold. */
@@ -268,6 +268,9 @@ public final class Health {
     }
 
     public void add(WatchCall.Alarms fired) {
+        fired.alarms().stream()
+                .filter(alarm -> alarm.name().equals("RouterWithoutKeys"))
+                .forEach(alarm -> note(Kind.ROUTER_WITHOUT_KEYS, "", alarm.message()));
         invalidFiles =
                 fired.alarms().stream()
                         .filter(alarm -> INVALID_FILES.containsKey(alarm.name()))

@@ -32,6 +32,10 @@ public final class Problem {
                 "no quorum: the control plane does not answer, so no partition can be checked",
                 "The control plane has not answered the node that you asked within 5 s.",
                 new SameAs("NoQuorum")),
+        ROUTER_WITHOUT_KEYS(
+                "a router asks for no keys",
+                "A router accepts any access key, while another requires keys.",
+                new SameAs("RouterWithoutKeys")),
         NO_MEMDS(
                 "no MemDS node answers",
                 "No node with the role `memds` answers, so routers cannot find tables.",

@@ -49,6 +49,30 @@ class HealthTest {
     }
 
     @Test
+    void aRouterWithoutKeysIsAProblemWhileItsAlarmFires() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        List<WatchCall.Alarm> alarms =
+                List.of(
+                        new WatchCall.Alarm(
+                                "RouterWithoutKeys",
+                                "CRITICAL",
+                                "routers",
+                                "b",
+                                List.of("b"),
+                                0,
+                                Optional.empty(),
+                                "why",
+                                ""));
+
+        health.add(new WatchCall.Alarms(List.of(), alarms, List.of()));
+        assertThat(health.isHealthy()).isTrue();
+
+        health.add(new WatchCall.Alarms(alarms, List.of(), List.of()));
+        assertThat(health.isUnhealthy()).isTrue();
+        assertThat(health.problemLines()).containsExactly("a router asks for no keys: why");
+    }
+
+    @Test
     void anAlarmAboutTheFunctionsIsRemarkedOn() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         List<WatchCall.Alarm> alarms =
