@@ -254,7 +254,7 @@ final class Gate {
      * See {@link GatedContext#tryPolicy}. A missing resource has no access to lose, nor has a
      * caller whose denial is only logged.
      */
-    boolean allowsFirstUnder(String document) {
+    boolean allowsFirstUnder(String document, boolean isNew) {
         Binding binding = bindings.getFirst();
         String tableName = Objects.requireNonNull(binding.table()).name();
         Policy policy =
@@ -265,6 +265,7 @@ final class Gate {
         policies.authorizer()
                 .review()
                 .refusalOf(document)
+                .filter(_ -> isNew)
                 .ifPresent(why -> {
                     throw Refusal.invalid("Invalid policy document: " + why);
                 });

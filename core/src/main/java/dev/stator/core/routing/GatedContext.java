@@ -165,11 +165,11 @@ abstract class GatedContext extends BindingContext {
     }
 
     @Override
-    public final void tryPolicy(String document, Consumer<Boolean> then) {
+    public final void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
         if (isExempt()) {
             then.accept(true);
         } else {
-            gate().whenOpen(() -> then.accept(gate().allowsFirstUnder(document)));
+            gate().whenOpen(() -> then.accept(gate().allowsFirstUnder(document, isNew)));
         }
     }
 
@@ -265,6 +265,16 @@ abstract class GatedContext extends BindingContext {
     @Override
     public final String region() {
         return caller.region();
+    }
+
+    @Override
+    public final Optional<String> fixedRegion() {
+        return policies.authorizer().isAnyRegion() ? Optional.empty() : Optional.of(region());
+    }
+
+    @Override
+    public final String principalArn() {
+        return caller.principal().iamArn();
     }
 
     @Override

@@ -48,6 +48,11 @@ public interface PlainAdminHost extends AdminHost {
     }
 
     @Override
+    default Optional<String> region() {
+        return Optional.empty();
+    }
+
+    @Override
     default long incrementMillisMin() {
         return TimeUnit.MINUTES.toMillis(15);
     }

@@ -29,7 +29,7 @@ final class ControlMembers {
                     VectorIndexes VectorIndexUpdates VectorIndexOverride
                     StreamSpecification SSESpecification TableClass DeletionProtectionEnabled Tags TagKeys
                     TimeToLiveSpecification ContributorInsightsAction ContributorInsightsMode
-                    ResourcePolicy Policy ExpectedRevisionId ConfirmRemoveSelfResourceAccess
+                    ResourcePolicy Policy ExpectedRevisionId ConfirmRemoveSelfResourceAccess RestoredFrom OnlyForCaller
                     ReplicaUpdates ReplicationGroup MultiRegionConsistency DisassociationProtectionEnabled
                     PointInTimeRecoverySpecification BackupName BackupArn SourceTableName SourceTableArn
                     TargetTableName RestoreDateTime UseLatestRestorableTime BillingModeOverride

@@ -146,7 +146,7 @@ final class RecoverCommand implements Callable<Integer> {
                         "  torn          an item lacks a transaction that other items have",
                         "  unconfirmed   too few directories are left to prove that they have the last writes",
                         "  note          something that costs no data",
-                        "Backups, recovery windows, triggers, replicas in other regions, client tokens, and the records, tags and policies of streams are not recovered. Nor is a resource policy that had no effect. If a table's definition is lost, its items are written to unnamed/ID in the output: load them with 'stator import --key'.",
+                        "Backups, recovery windows, triggers, replicas in other regions, client tokens, and the records of streams are not recovered. Nor is a resource policy that had no effect. If a table's definition is lost, its items are written to unnamed/ID in the output: load them with 'stator import --key'.",
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
                         "  stator recover /mnt/alpha /mnt/beta --output recovered",

@@ -1,33 +1,83 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.tables.GetResourcePolicyRequest;
 import dev.stator.core.operations.tables.PutResourcePolicyRequest;
+import dev.stator.core.operations.tables.RestoredPolicies;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.Policy;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. */
+/**
+ * PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. The members RestoredFrom and
+ * OnlyForCaller are Stator's own, for {@code stator import --create}.
+ */
 final class ResourcePolicyCodec {
     private static final StringMember REVISION =
             new StringMember("expectedRevisionId", 1, 255, false);
+
+    /** Over twice what a request may bring, since the stored form has accounts as ARNs. */
+    private static final int STORED_BYTES_MAX = 49_152;
+
+    private static final Pattern RESTORED_FROM =
+            Pattern.compile("table/([\\w.-]{1,255})(?:/stream/([\\dT:.-]{1,64}))?");
 
     private @Nullable String resourceArn;
     private @Nullable String policy;
     private @Nullable String expectedRevisionId;
     private boolean mayRemoveSelfAccess;
+    private @Nullable String restoredFrom;
+    private boolean isOnlyForCaller;
 
     private ResourcePolicyCodec() {}
 
     static PutResourcePolicyRequest readPut(RequestReader in) {
         ResourcePolicyCodec members = read(in);
         String arn = members.check(true);
+        String text = members.policy == null ? "" : members.policy;
+        Optional<RestoredPolicies.Name> from =
+                Optional.ofNullable(members.restoredFrom).map(ResourcePolicyCodec::nameOf);
+        if (from.isPresent() && members.isOnlyForCaller) {
+            throw ApiException.validation("RestoredFrom and OnlyForCaller exclude each other");
+        }
         return new PutResourcePolicyRequest(
                 arn,
-                PolicyReader.read(
-                        members.policy == null ? "" : members.policy, arn.contains("/stream/")),
+                from.isPresent() ? stored(text) : PolicyReader.read(text, arn.contains("/stream/")),
                 Optional.ofNullable(members.expectedRevisionId),
-                members.mayRemoveSelfAccess);
+                members.mayRemoveSelfAccess,
+                from,
+                members.isOnlyForCaller);
+    }
+
+    private static RestoredPolicies.Name nameOf(String text) {
+        Matcher parts = RESTORED_FROM.matcher(text);
+        if (!parts.matches()) {
+            throw ApiException.validation(
+                    "RestoredFrom must be table/NAME or table/NAME/stream/LABEL");
+        }
+        return new RestoredPolicies.Name(parts.group(1), Optional.ofNullable(parts.group(2)));
+    }
+
+    /**
+     * Accepts every policy that a router can evaluate, as an earlier version may have stored it.
+     */
+    private static PolicyDocument stored(String text) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > STORED_BYTES_MAX) {
+            throw ApiException.validation(
+                    "Maximum policy size of " + STORED_BYTES_MAX + " bytes exceeded");
+        }
+        try {
+            PolicyReader.parse("", Policy.Kind.RESOURCE, text);
+        } catch (IllegalArgumentException wrong) {
+            throw ApiException.validation("Invalid policy document: " + wrong.getMessage());
+        }
+        return new PolicyDocument(text, RestoredPolicies.denies(text));
     }
 
     static GetResourcePolicyRequest readGet(RequestReader in) {
@@ -50,6 +100,8 @@ final class ResourcePolicyCodec {
                 case "Policy" -> members.policy = in.string();
                 case "ExpectedRevisionId" -> members.expectedRevisionId = in.string();
                 case "ConfirmRemoveSelfResourceAccess" -> members.mayRemoveSelfAccess = in.bool();
+                case "RestoredFrom" -> members.restoredFrom = in.string();
+                case "OnlyForCaller" -> members.isOnlyForCaller = in.bool();
                 default -> in.skip();
             }
         }

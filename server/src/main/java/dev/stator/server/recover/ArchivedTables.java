@@ -44,11 +44,13 @@ final class ArchivedTables implements TableSource {
      */
     private final Map<TableId, List<KeyRange>> knownLosses = new HashMap<>();
 
+    private final boolean isBackup;
     private Optional<String> shortfall = Optional.empty();
 
     ArchivedTables(OfflineArchive archive, Optional<String> backup, Optional<Long> atMillis)
             throws IOException {
         this.archive = archive;
+        this.isBackup = backup.isPresent();
         archive.checkAll(VerifyState.none());
         if (backup.isPresent()) {
             addBackup(archive.backupsNamed(backup.get()));
@@ -140,6 +142,12 @@ final class ArchivedTables implements TableSource {
                                             + Instant.ofEpochMilli(
                                                     TimeUnit.MICROSECONDS.toMillis(
                                                             moment.atMicros()))));
+                    if (isBackup) {
+                        findings.add(
+                                new Finding(
+                                        Finding.Kind.NOTE,
+                                        "a backup has no resource policies, so the table gets none"));
+                    }
                     shortfall.ifPresent(
                             text -> findings.add(new Finding(Finding.Kind.STALE, text)));
                     if (!lost.isEmpty()) {

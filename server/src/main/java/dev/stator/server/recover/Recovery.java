@@ -1,6 +1,7 @@
 package dev.stator.server.recover;
 
 import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.interchange.Shown;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
@@ -119,18 +120,23 @@ public final class Recovery {
     }
 
     private static Report.Section withIgnoredPolicy(Report.Section section) {
-        return section.table()
-                        .record()
-                        .filter(it -> ResourcePolicy.isIgnored(it.policy()))
-                        .isEmpty()
-                ? section
-                : section.with(
-                        new Finding(
-                                Kind.NOTE,
-                                "its resource policy had no effect, and is not put again; with --output, %s has it as %s"
-                                        .formatted(
-                                                TableSchemaFile.NAME,
-                                                TableSchemaFile.IGNORED_POLICY)));
+        Optional<TableRecord> record = section.table().record();
+        Report.Section noted = section;
+        if (record.filter(it -> ResourcePolicy.isIgnored(it.policy())).isPresent()) {
+            noted = noted.with(ignored("its"));
+        }
+        if (record.filter(it -> ResourcePolicy.isIgnored(it.ofEnabledStream().policy()))
+                .isPresent()) {
+            noted = noted.with(ignored("its stream's"));
+        }
+        return noted;
+    }
+
+    private static Finding ignored(String whose) {
+        return new Finding(
+                Kind.NOTE,
+                "%s resource policy had no effect, and is not put again; with --output, %s has it as %s"
+                        .formatted(whose, TableSchemaFile.NAME, TableSchemaFile.IGNORED_POLICY));
     }
 
     private List<FoundTable> choose(List<FoundTable> all) {

@@ -1,5 +1,6 @@
 package dev.stator.server.recover;
 
+import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.tables.TableDescriptions;
@@ -17,6 +18,7 @@ import dev.stator.model.table.ThroughputLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes a table's {@code schema.json}. Its member {@code Table} is a CreateTable request, with the
- * specifications of time to live and point-in-time recovery added.
+ * specifications of time to live and point-in-time recovery added. Its member {@code Stream} has
+ * the label, the tags and the policy of an enabled stream.
  */
 final class TableSchemaFile {
     static final String NAME = "schema.json";
@@ -42,14 +45,25 @@ final class TableSchemaFile {
         ObjectNode request = file.putObject("Table").put("TableName", table.name());
         addSchema(table, request);
         addSettings(table.settings(), request);
-        if (record.policy() != null && record.policy().document() != null) {
-            if (record.policy().isEvaluated()) {
-                request.put("ResourcePolicy", record.policy().document());
-            } else {
-                file.put(IGNORED_POLICY, record.policy().document());
-            }
+        addPolicy(record.policy(), request, file);
+        TableSettings.Stream stream = table.settings().stream();
+        if (stream != null && stream.enabled()) {
+            ObjectNode added = request.putObject("Stream").put("StreamLabel", stream.label());
+            addTags(record.ofEnabledStream().tags(), added);
+            addPolicy(record.ofEnabledStream().policy(), added, added);
         }
         return (file.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void addPolicy(
+            @Nullable ResourcePolicy policy, ObjectNode inForce, ObjectNode ignored) {
+        if (policy != null && policy.document() != null) {
+            if (policy.isEvaluated()) {
+                inForce.put("ResourcePolicy", policy.document());
+            } else {
+                ignored.put(IGNORED_POLICY, policy.document());
+            }
+        }
     }
 
     private static void addSchema(TableDescriptor table, ObjectNode request) {
@@ -179,8 +193,11 @@ final class TableSchemaFile {
         if (settings.deletionProtection()) {
             request.put("DeletionProtectionEnabled", true);
         }
-        settings.tags()
-                .forEach((key, value) ->
-                        request.withArray("Tags").addObject().put("Key", key).put("Value", value));
+        addTags(settings.tags(), request);
+    }
+
+    private static void addTags(Map<String, String> tags, ObjectNode to) {
+        tags.forEach((key, value) ->
+                to.withArray("Tags").addObject().put("Key", key).put("Value", value));
     }
 }

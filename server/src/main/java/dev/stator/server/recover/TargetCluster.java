@@ -59,13 +59,17 @@ public record TargetCluster(
         return keys;
     }
 
-    /** Prefers a key without policies, which may write every table. */
+    /**
+     * Prefers a key without policies, which may write every table. Of those it prefers an
+     * operator's, which is less likely to be an application's too.
+     */
     private Credential credentialOf(String account) {
         return credentials.stream()
                 .filter(credential -> credential.accountId().equals(account))
                 .max(
                         Comparator.comparing((Credential key) -> key.principal().policies() == null)
-                                .thenComparing(key -> key.expires().orElse(Instant.MAX)))
+                                .thenComparing(key -> key.expires().orElse(Instant.MAX))
+                                .thenComparing(key -> key.principal().isOperator()))
                 .orElseThrow(() ->
                         new ConfigException(
                                 "--credentials has no key of account %s; add one, or choose others with --account"

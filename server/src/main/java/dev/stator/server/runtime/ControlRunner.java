@@ -20,6 +20,7 @@ import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.Setting;
 import dev.stator.server.transport.Transport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +94,8 @@ public final class ControlRunner implements EventLoop.Owner {
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
                                 hasBuckets,
+                                JavaProperty.INCREMENT_MILLIS_MIN.number(),
+                                plan.settings().get(Setting.REGION),
                                 jobs.flatMap(JobRunner::oldArchives),
                                 plan.archive()
                                         .filter(access -> access.settleLagMillis() == 0)
@@ -123,15 +126,12 @@ public final class ControlRunner implements EventLoop.Owner {
             int shardsOfEachTable,
             JobWorker jobWorker,
             boolean hasBuckets,
+            long incrementMillisMin,
+            Optional<String> region,
             Optional<OldArchivePort> oldArchives,
             boolean settlesAtOnce,
             Optional<ArchivePort> archive)
             implements AdminHost {
-
-        @Override
-        public long incrementMillisMin() {
-            return JavaProperty.INCREMENT_MILLIS_MIN.number();
-        }
 
         @Override
         public NodeUsage usage() {

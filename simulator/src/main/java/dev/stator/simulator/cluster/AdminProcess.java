@@ -127,6 +127,11 @@ final class AdminProcess {
         }
 
         @Override
+        public Optional<String> region() {
+            return Optional.empty();
+        }
+
+        @Override
         public long incrementMillisMin() {
             return 1;
         }

@@ -62,7 +62,7 @@ final class ImportCommand implements Callable<Integer> {
     private final OptionSpec create =
             flag(
                     "--create",
-                    "Create the table with its indexes and settings, from a table's folder that 'stator recover' wrote. The table must not exist. Its capacity, global indexes and other settings are set after the load.");
+                    "Create the table with its indexes and settings, from a table's folder that 'stator recover' wrote. The table must not exist. Its capacity, global indexes and other settings are set after the load. A table whose policies deny anything is closed to other keys until it has them.");
     private final OptionSpec types =
             texts(
                             "--types",

@@ -27,7 +27,7 @@ public final class ClusterPlan {
     private static final List<String> NOT_RESTORED =
             List.of(
                     "every change after that time, the recovery windows, and client request tokens",
-                    "all triggers, and the records, tags and policies of streams",
+                    "all triggers, and the records and the ARNs of streams",
                     "replicas in other regions, and pauses of their links",
                     "the settings of throttling, with its quotas",
                     "the lists of jobs, exports, imports and events, the audit log, and the history of metrics",

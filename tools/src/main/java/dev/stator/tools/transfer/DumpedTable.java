@@ -1,10 +1,11 @@
 package dev.stator.tools.transfer;
 
+import static dev.stator.tools.transfer.DumpedPolicies.encode;
+
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.files.DescribedTable;
 import dev.stator.interchange.json.Documents;
 import dev.stator.interchange.json.Json;
-import dev.stator.interchange.json.JsonWriter;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import java.io.IOException;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
  * Creates a table as the {@code schema.json} of a recovered folder defines it.
  *
  * <p>The table is loaded on demand and without global indexes. All that could slow the load, refuse
- * an item or delete one is set afterwards. So is the stream, which gets no record of the load.
+ * an item or delete one is set afterwards. So is the stream, which gets no record of the load. The
+ * tags are there from the start, because a Deny may depend on them.
  */
 final class DumpedTable {
     private static final long POLL_MILLIS = 200;
@@ -34,9 +36,13 @@ final class DumpedTable {
     private static final String SSE = "SSESpecification";
     private static final int KEY_ID_CHARS_MAX = 2_048;
 
+    /** It would slow the load. */
+    private static final String THROTTLING_TAG = "stator:throttling";
+
     private final String name;
     private final AttributeValue.M wanted;
     private final TransferProgress progress;
+    private final DumpedPolicies policies;
     private final List<String> refused = new ArrayList<>();
 
     /** A call that changes one setting, unless the table's description shows it. */
@@ -52,6 +58,11 @@ final class DumpedTable {
         this.name = name;
         this.wanted = wanted;
         this.progress = progress;
+        this.policies = new DumpedPolicies(name, wanted, progress);
+    }
+
+    DumpedPolicies policies() {
+        return policies;
     }
 
     /** Reads the definition in the folder of one table. */
@@ -84,6 +95,14 @@ final class DumpedTable {
         }
         request.put(DEFINITIONS, definitionsOf(keyed));
         request.put("BillingMode", new AttributeValue.S("PAY_PER_REQUEST"));
+        List<AttributeValue> tags =
+                Documents.elements(wanted, "Tags").stream()
+                        .filter(tag -> !Documents.text(tag, "Key").equals(THROTTLING_TAG))
+                        .toList();
+        if (!tags.isEmpty()) {
+            request.put("Tags", new AttributeValue.L(tags));
+        }
+        policies.addLock(request);
         return encode(request);
     }
 
@@ -109,15 +128,24 @@ final class DumpedTable {
     }
 
     /**
-     * Sets all else, and waits for the backfill of each index. It may be repeated.
+     * Sets all else but the table's policy, and waits for the backfill of each index. It may be
+     * repeated.
      *
      * @return the settings that the server has refused
      */
     List<String> complete(PatientClient client) throws TransferException, InterruptedException {
         try {
             String arn = awaitActive(client).member("TableArn").text();
-            for (Step step : steps(client, arn)) {
+            for (Step step : steps(arn)) {
                 run(step, client);
+            }
+            policies.protectStream(awaitActive(client), client);
+            // Expired items would reach a stream that has no policy yet.
+            String expiry = "TimeToLiveSpecification";
+            if (Documents.member(wanted, expiry) != null) {
+                run(
+                        new Step(expiry, "UpdateTimeToLive", members(expiry), _ -> expires(client)),
+                        client);
             }
             awaitActive(client);
             return refused;
@@ -126,7 +154,7 @@ final class DumpedTable {
         }
     }
 
-    private List<Step> steps(PatientClient client, String arn) {
+    private List<Step> steps(String arn) {
         List<Step> steps = new ArrayList<>();
         if (Documents.text(wanted, "BillingMode").equals(PROVISIONED)) {
             steps.add(
@@ -159,10 +187,10 @@ final class DumpedTable {
         }
         steps.add(repeatable("WarmThroughput", "UpdateTable"));
         steps.add(repeatable("PointInTimeRecoverySpecification", "UpdateContinuousBackups"));
-        String expiry = "TimeToLiveSpecification";
-        steps.add(new Step(expiry, "UpdateTimeToLive", members(expiry), _ -> expires(client)));
-        steps.add(ofResource("Tags", "TagResource", "Tags", arn));
-        steps.add(ofResource("ResourcePolicy", "PutResourcePolicy", "Policy", arn));
+        AttributesBuilder tagging = new AttributesBuilder();
+        tagging.put("Tags", new AttributeValue.L(Documents.elements(wanted, "Tags")));
+        tagging.put("ResourceArn", new AttributeValue.S(arn));
+        steps.add(new Step("Tags", "TagResource", tagging, _ -> false));
         steps.removeIf(step ->
                 !indexes.contains(step) && Documents.member(wanted, step.setting()) == null);
         return steps;
@@ -186,14 +214,6 @@ final class DumpedTable {
 
     private Step repeatable(String member, String operation) {
         return new Step(member, operation, members(member), _ -> false);
-    }
-
-    private Step ofResource(String member, String operation, String as, String arn) {
-        AttributesBuilder request = new AttributesBuilder();
-        request.put("ResourceArn", new AttributeValue.S(arn));
-        Optional.ofNullable(Documents.member(wanted, member))
-                .ifPresent(value -> request.put(as, value));
-        return new Step(member, operation, request, _ -> false);
     }
 
     private boolean expires(PatientClient client)
@@ -249,9 +269,5 @@ final class DumpedTable {
                     .ifPresent(value -> request.put(member, value));
         }
         return request;
-    }
-
-    private static byte[] encode(AttributesBuilder request) {
-        return JsonWriter.bytes(json -> JsonWriter.writeDocument(request.toMap(), json));
     }
 }

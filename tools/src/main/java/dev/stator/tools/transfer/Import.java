@@ -91,17 +91,13 @@ public final class Import {
             Ledger ledger = new Ledger(roomBytes(), badRows, before, progress::note);
             ImportPlan.Destination to = plan.destination();
             Server server = new Server(loop, to.endpoint(), to.credentials());
-            Target target =
-                    dumped.isPresent() ? create(dumped.get(), server, state) : target(server);
-            write(files, server, target, ledger, state);
-            Totals totals = ledger.totals();
             List<String> refused = List.of();
             if (dumped.isPresent()) {
-                state.write(totals);
-                try (PatientClient client = server.client()) {
-                    refused = dumped.get().complete(client);
-                }
+                refused = restore(dumped.get(), files, server, ledger, state);
+            } else {
+                write(files, server, target(server), ledger, state);
             }
+            Totals totals = ledger.totals();
             if (!course.keepsState() && refused.isEmpty()) {
                 state.delete();
             }
@@ -113,6 +109,48 @@ public final class Import {
                     totals.bad(),
                     totals.writeUnits(),
                     refused);
+        }
+    }
+
+    /** Creates, loads and completes a recovered table. Returns the settings that were refused. */
+    private List<String> restore(
+            DumpedTable dumped, List<Path> files, Server server, Ledger ledger, ImportState state)
+            throws IOException, InterruptedException, TransferException {
+        String key = server.credentials().key().id();
+        Optional<String> loaded =
+                plan.course().restart() ? Optional.empty() : state.lastStepOf(key);
+        try (PatientClient client = server.client()) {
+            if (loaded.isPresent() && isStillThere(client)) {
+                dumped.policies().open(loaded.get(), client);
+                return List.of();
+            }
+            Target target = create(dumped, server, state);
+            state.forgetLastStep();
+            String arn = target.table().arn();
+            dumped.policies().reserve(arn, client);
+            write(files, server, target, ledger, state);
+            state.write(ledger.totals());
+            List<String> refused = dumped.complete(client);
+            if (refused.isEmpty() && dumped.policies().needsLock()) {
+                state.noteLastStep(key, arn);
+            }
+            dumped.policies().open(arn, client);
+            return refused;
+        } catch (RefusedException e) {
+            throw e.asFailure("table " + plan.table());
+        }
+    }
+
+    private boolean isStillThere(PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        try {
+            var _ = known(client);
+            return true;
+        } catch (RefusedException e) {
+            if (e.isOfResourcePolicy() || e.errorType().equals("ResourceNotFoundException")) {
+                return e.isOfResourcePolicy();
+            }
+            throw e;
         }
     }
 

@@ -21,6 +21,10 @@ import java.util.Optional;
  * records bad writeUnits badRowsBytes replaced deletes      the last two may be missing
  * path size modified      of each file, one a line
  * </pre>
+ *
+ * <p>A second file, whose name ends in {@code .last}, says that only the table's policy is left to
+ * put. That policy may deny every call by which a later run could find that out. The file has the
+ * access key's ID and the table's ARN, one a line.
  */
 final class ImportState {
     private static final String FIRST_LINE = "stator import 1";
@@ -90,7 +94,33 @@ final class ImportState {
         Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
+    void noteLastStep(String accessKeyId, String tableArn) throws IOException {
+        Path next = Path.of(path + ".new");
+        Files.writeString(next, accessKeyId + "\n" + tableArn);
+        Files.move(next, lastStep(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the table's ARN if a run with this key has come to the last step. */
+    Optional<String> lastStepOf(String accessKeyId) throws IOException {
+        if (read().isEmpty() || !Files.exists(lastStep())) {
+            return Optional.empty();
+        }
+        String[] lines = Files.readString(lastStep()).split("\n", -1);
+        return lines.length == 2 && lines[0].equals(accessKeyId)
+                ? Optional.of(lines[1])
+                : Optional.empty();
+    }
+
+    void forgetLastStep() throws IOException {
+        Files.deleteIfExists(lastStep());
+    }
+
+    private Path lastStep() {
+        return Path.of(path + ".last");
+    }
+
     void delete() throws IOException {
         Files.deleteIfExists(path);
+        forgetLastStep();
     }
 }

@@ -25,6 +25,13 @@ final class RefusedException extends Exception {
                 || errorType.equals("ItemCollectionSizeLimitExceededException");
     }
 
+    /** Whether the policy of the table or the stream has denied the request. */
+    boolean isOfResourcePolicy() {
+        return errorType.equals("AccessDeniedException")
+                && String.valueOf(getMessage())
+                        .contains("explicit deny in a resource-based policy");
+    }
+
     TransferException asFailure(String operation) {
         return new TransferException(operation + ": " + errorType + ": " + getMessage(), this);
     }

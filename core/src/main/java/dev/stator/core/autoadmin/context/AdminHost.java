@@ -71,6 +71,9 @@ public interface AdminHost {
     /** Returns the reader of other clusters' archives; empty if the node has no archive. */
     Optional<OldArchivePort> oldArchives();
 
+    /** Returns the region of the cluster's ARNs; empty if each client chooses one. */
+    Optional<String> region();
+
     /** Returns whether the worker has buckets for exports and imports. */
     boolean hasBuckets();
 

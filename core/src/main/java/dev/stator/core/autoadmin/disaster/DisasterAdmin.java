@@ -7,8 +7,12 @@ import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
 import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.TableAdmin;
+import dev.stator.core.operations.tables.RestoredPolicies;
+import dev.stator.core.operations.tables.RestoredPolicies.Name;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
@@ -34,6 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers {@code stator admin restore-cluster} during one tenure. It holds the plan of an old
@@ -110,9 +115,27 @@ public final class DisasterAdmin {
                             .map(found -> beside(entry, found.table(), restoreOf(old, summary)))
                             .or(() -> attemptOf(entry))
                             .or(() -> failureOf(entry, summary))
-                            .orElse(entry);
+                            .orElseGet(() -> withLostStream(entry, old));
             case OldArchivePort.OldBackup(var _, Backup backup) -> present(entry, backup);
         };
+    }
+
+    private Entry withLostStream(Entry entry, TableRecord old) {
+        return entry.state() == State.READY && losesStream(old)
+                ? entry.in(
+                        State.READY,
+                        entry.detail()
+                                + "; its stream is turned off, because its tags and policy cannot be restored below feature level "
+                                + FeatureLevel.RESTORED_STREAMS)
+                : entry;
+    }
+
+    /** A stream without its tags and its policy could be open to keys that were denied. */
+    private boolean losesStream(TableRecord old) {
+        StreamResource stream = old.ofEnabledStream();
+        return context.records().level() < FeatureLevel.RESTORED_STREAMS
+                && (!stream.tags().isEmpty()
+                        || ResourcePolicy.inEffect(stream.policy()).isPresent());
     }
 
     private Entry present(Entry entry, Backup backup) {
@@ -225,7 +248,7 @@ public final class DisasterAdmin {
                 };
         switch (planned) {
             case OldTable(var _, TableRecord old) ->
-                    tables.createAgain(targetOf(old, summary), old.policy(), then);
+                    tables.createAgain(targetOf(old, summary), then);
             case OldArchivePort.OldBackup(var _, Backup backup) -> backups.adopt(backup, then);
         }
     }
@@ -236,8 +259,40 @@ public final class DisasterAdmin {
                 || error.equals(AdminErrors.TOO_MANY_CHANGING);
     }
 
-    private TableDescriptor targetOf(TableRecord old, Summary summary) {
+    private TableRecord targetOf(TableRecord old, Summary summary) {
         TableDescriptor table = RestoredTables.withAllSettings(old.table(), context.wallMillis());
-        return table.withSettings(table.settings().withRestore(restoreOf(old, summary)));
+        TableSettings settings = table.settings().withRestore(restoreOf(old, summary));
+        Name name = new Name(table.name(), Optional.empty());
+        TableRecord target =
+                TableRecord.created(
+                        table.withSettings(losesStream(old) ? settings.withStream(null) : settings),
+                        moved(old.policy(), name, name));
+        if (settings.stream() == null
+                || context.records().level() < FeatureLevel.RESTORED_STREAMS) {
+            return target;
+        }
+        StreamResource stream = old.ofEnabledStream();
+        return target.withNextStream(
+                new StreamResource(
+                        stream.tags(),
+                        moved(stream.policy(), streamOf(old.table()), streamOf(table))));
+    }
+
+    private static Name streamOf(TableDescriptor table) {
+        return new Name(
+                table.name(),
+                Optional.ofNullable(table.settings().stream()).map(TableSettings.Stream::label));
+    }
+
+    /** The policy is evaluated only if it was in the old cluster. */
+    private @Nullable ResourcePolicy moved(@Nullable ResourcePolicy old, Name from, Name to) {
+        String document = old == null ? null : old.document();
+        if (old == null || document == null) {
+            return null;
+        }
+        return new ResourcePolicy(
+                RestoredPolicies.moved(document, from, to, context.host().region()),
+                context.wallMillis(),
+                old.isEvaluated() && context.records().level() >= FeatureLevel.POLICIES);
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ResourcePolicy(@Nullable String document, long revision, boolean isEvaluated) {
 
     /** Returns the document if routers are to evaluate it. */
-    static Optional<String> inEffect(@Nullable ResourcePolicy policy) {
+    public static Optional<String> inEffect(@Nullable ResourcePolicy policy) {
         return policy == null || !policy.isEvaluated
                 ? Optional.empty()
                 : Optional.ofNullable(policy.document);

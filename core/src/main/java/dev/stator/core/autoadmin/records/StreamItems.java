@@ -76,7 +76,7 @@ final class StreamItems {
         return new AttributeValue.L(encoded);
     }
 
-    private static void putResource(StreamResource resource, AttributesBuilder entry) {
+    static void putResource(StreamResource resource, AttributesBuilder entry) {
         List<AttributeValue> tags = new ArrayList<>();
         resource.tags()
                 .forEach((key, value) -> {
@@ -89,7 +89,7 @@ final class StreamItems {
         SystemItems.putPolicy(resource.policy(), entry);
     }
 
-    private static StreamResource resource(Item entry) {
+    static StreamResource resource(Item entry) {
         List<AttributeValue> texts = SystemItems.list(entry, TAGS);
         SequencedMap<String, String> tags = new LinkedHashMap<>();
         for (int i = 0; i < texts.size(); i += 2) {

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *                                      PolicyEvaluated (true) if it was put at level 10 or later;
  *                                      Streams (StreamItems) if it has any; Undefined (true)
  *                                      while partitions may not know its definition;
+ *                                      NextStream (Tags and Policy as in StreamItems) while
+ *                                      a cluster's restore loads it, from level 11 on;
  *                                      Splits (PlannedSplit) while any is in progress.
  *                                      From feature level 6 on, a table that has changed has
  *                                      Pages (PartItems) in place of its partitions and their
@@ -100,6 +102,7 @@ public final class SystemItems {
     private static final String POLICY_REVISION = "PolicyRevision";
     private static final String POLICY_EVALUATED = "PolicyEvaluated";
     private static final String STREAMS = "Streams";
+    private static final String NEXT_STREAM = "NextStream";
     private static final String UNDEFINED = "Undefined";
     private static final String SPLITS = "Splits";
     private static final String LEVEL = "Level";
@@ -237,6 +240,11 @@ public final class SystemItems {
         if (!record.streams().isEmpty()) {
             item.put(STREAMS, StreamItems.encode(record.streams()));
         }
+        if (!record.ofNextStream().equals(StreamResource.NONE)) {
+            AttributesBuilder next = new AttributesBuilder();
+            StreamItems.putResource(record.ofNextStream(), next);
+            item.put(NEXT_STREAM, next.toMap());
+        }
         if (!record.isDefined()) {
             item.put(UNDEFINED, new AttributeValue.Bool(true));
         }
@@ -306,6 +314,9 @@ public final class SystemItems {
                         switches,
                         policy(item),
                         StreamItems.decode(list(item, STREAMS)),
+                        item.get(NEXT_STREAM) instanceof AttributeValue.M(var next)
+                                ? StreamItems.resource(new Item(next))
+                                : StreamResource.NONE,
                         item.get(UNDEFINED) == null,
                         list(item, SPLITS).stream().map(PlannedSplit::decode).toList(),
                         Item.EMPTY);

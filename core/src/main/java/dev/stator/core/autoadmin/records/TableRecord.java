@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy null if the table never had one
  * @param streams the current and former streams, the latest last; an ended one is forgotten after
  *     the retention period
+ * @param ofNextStream what the stream of a restored table gets when it begins, after the load
  * @param isDefined whether all partitions know the table's current definition
  * @param splits the splits in progress
  * @param unknown the attributes that a newer version wrote; they are preserved
@@ -56,6 +57,7 @@ public record TableRecord(
         List<Long> onDemandSwitches,
         @Nullable ResourcePolicy policy,
         List<StreamRecord> streams,
+        StreamResource ofNextStream,
         boolean isDefined,
         List<PlannedSplit> splits,
         Item unknown) {
@@ -78,6 +80,7 @@ public record TableRecord(
                         List.of(),
                         policy,
                         List.of(),
+                        StreamResource.NONE,
                         true,
                         List.of(),
                         Item.EMPTY);
@@ -113,6 +116,7 @@ public record TableRecord(
                 newOnDemandSwitches,
                 policy,
                 streams,
+                ofNextStream,
                 isDefined,
                 splits,
                 unknown);
@@ -126,6 +130,7 @@ public record TableRecord(
                 onDemandSwitches,
                 policy,
                 streams,
+                ofNextStream,
                 isDefined,
                 splits,
                 unknown);
@@ -139,6 +144,7 @@ public record TableRecord(
                 onDemandSwitches,
                 newPolicy,
                 streams,
+                ofNextStream,
                 isDefined,
                 splits,
                 unknown);
@@ -152,6 +158,7 @@ public record TableRecord(
                 onDemandSwitches,
                 policy,
                 streams,
+                ofNextStream,
                 isDefined,
                 splits,
                 attributes);
@@ -165,6 +172,7 @@ public record TableRecord(
                 onDemandSwitches,
                 policy,
                 newStreams,
+                newStreams.isEmpty() ? ofNextStream : StreamResource.NONE,
                 defined,
                 splits,
                 unknown);
@@ -232,6 +240,21 @@ public record TableRecord(
         return restore != null && restore.phase() == phase;
     }
 
+    /** Returns this version, with the tags and the policy for the stream that is yet to begin. */
+    public TableRecord withNextStream(StreamResource resource) {
+        return new TableRecord(
+                table,
+                version,
+                unhosted,
+                onDemandSwitches,
+                policy,
+                streams,
+                resource,
+                isDefined,
+                splits,
+                unknown);
+    }
+
     /** Returns the next version, with another state of the restore. */
     public TableRecord withRestore(Restore restore) {
         return changed(table.withSettings(table.settings().withRestore(restore)));
@@ -257,6 +280,12 @@ public record TableRecord(
     /** Returns the table's current or last stream; null if it has none, or that is forgotten. */
     public @Nullable StreamRecord latestStream() {
         return streams.isEmpty() ? null : streams.getLast();
+    }
+
+    /** Returns the tags and the policy of the stream that is enabled, if there is one. */
+    public StreamResource ofEnabledStream() {
+        StreamRecord latest = latestStream();
+        return latest != null && latest.settings().enabled() ? latest.resource() : ofNextStream;
     }
 
     /** Returns what the partitions must know. For a DELETING table the stream in it is disabled. */
@@ -296,7 +325,7 @@ public record TableRecord(
         List<StreamRecord> changed = new ArrayList<>(streams);
         if (wanted != null && (latest == null || !latest.label().equals(wanted.label()))) {
             if (wanted.enabled()) {
-                changed.add(StreamRecord.created(wanted, nowMillis));
+                changed.add(StreamRecord.created(wanted, nowMillis).with(ofNextStream));
                 if (changed.size() > MAX_STREAMS) {
                     changed.removeFirst();
                 }
@@ -432,6 +461,7 @@ public record TableRecord(
                 onDemandSwitches,
                 policy,
                 streams,
+                ofNextStream,
                 isDefined,
                 planned,
                 unknown);

@@ -18,6 +18,7 @@ import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Creates a table (API reference, CreateTable). It allocates identifiers for the table and its
@@ -28,14 +29,11 @@ final class CreateTask extends TableTask {
     /** Who asks for the table. An account's quota of jobs does not bound an operator. */
     enum Origin {
         CLIENT,
-        OPERATOR,
-
-        /** An operator restores a table whose policy was not evaluated, and that stays so. */
-        OPERATOR_WITH_IGNORED_POLICY
+        OPERATOR
     }
 
     private final TableDescriptor wanted;
-    private final Optional<String> policy;
+    private final Function<TableDescriptor, TableRecord> recordOf;
     private final Origin origin;
 
     CreateTask(
@@ -46,8 +44,33 @@ final class CreateTask extends TableTask {
             Consumer<AdminResponse> reply) {
         super(context, works, reply);
         this.wanted = request.table();
-        this.policy = request.policy();
+        this.recordOf =
+                placed ->
+                        TableRecord.created(
+                                placed, request.policy().map(this::newPolicy).orElse(null));
         this.origin = origin;
+    }
+
+    /**
+     * Creates a table of an old cluster, with the policies and the stream's tags of this record.
+     */
+    CreateTask(
+            AdminContext context,
+            TableWorks works,
+            TableRecord restored,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
+        this.wanted = restored.table();
+        this.recordOf =
+                placed ->
+                        TableRecord.created(placed, restored.policy())
+                                .withNextStream(restored.ofNextStream());
+        this.origin = Origin.OPERATOR;
+    }
+
+    private ResourcePolicy newPolicy(String document) {
+        return new ResourcePolicy(
+                document, context().wallMillis(), records().level() >= FeatureLevel.POLICIES);
     }
 
     @Override
@@ -131,16 +154,7 @@ final class CreateTask extends TableTask {
         if (!beginWriting()) {
             return;
         }
-        boolean isEvaluated =
-                records().level() >= FeatureLevel.POLICIES
-                        && origin != Origin.OPERATOR_WITH_IGNORED_POLICY;
-        TableRecord record =
-                TableRecord.created(
-                        placed,
-                        policy.map(document ->
-                                        new ResourcePolicy(
-                                                document, context().wallMillis(), isEvaluated))
-                                .orElse(null));
+        TableRecord record = recordOf.apply(placed);
         tables().create(record, created -> committed(created, record));
     }
 

@@ -2,7 +2,6 @@ package dev.stator.core.autoadmin.tables;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.GroupReplica;
-import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords.Trait;
 import dev.stator.core.wire.AdminRequest;
@@ -13,15 +12,12 @@ import dev.stator.core.wire.InsightsSummary;
 import dev.stator.core.wire.ReplicaChange;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.admin.ControlCall;
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The life cycle of tables during one tenure: takes requests about them and the answers of nodes.
@@ -136,17 +132,9 @@ public final class TableAdmin {
                 new CreateTask(context, works, request, CreateTask.Origin.OPERATOR, reply), reply);
     }
 
-    /** The same for a table of an old cluster, whose policy is evaluated only if it was there. */
-    public void createAgain(
-            TableDescriptor table, @Nullable ResourcePolicy policy, Consumer<AdminResponse> reply) {
-        var request =
-                new AdminRequest.CreateTable(
-                        table, Optional.ofNullable(policy).map(ResourcePolicy::document));
-        CreateTask.Origin origin =
-                ResourcePolicy.isIgnored(policy)
-                        ? CreateTask.Origin.OPERATOR_WITH_IGNORED_POLICY
-                        : CreateTask.Origin.OPERATOR;
-        context.submit(new CreateTask(context, works, request, origin, reply), reply);
+    /** The same for a table of an old cluster, with the policies that the record has. */
+    public void createAgain(TableRecord restored, Consumer<AdminResponse> reply) {
+        context.submit(new CreateTask(context, works, restored, reply), reply);
     }
 
     public void update(AdminRequest.UpdateTable request, Consumer<AdminResponse> reply) {

@@ -90,8 +90,10 @@ public interface OperationContext {
     /**
      * Tells whether the first binding would still be allowed if its resource had this policy. A
      * Deny that is about other resources ends the request.
+     *
+     * @param isNew false for a policy that is restored, which a strict server accepts too
      */
-    default void tryPolicy(String document, Consumer<Boolean> then) {
+    default void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
         then.accept(true);
     }
 
@@ -102,6 +104,16 @@ public interface OperationContext {
 
     /** The region that the caller speaks to, as ARNs name it. */
     String region();
+
+    /** The cluster's region; empty where it has none, so that each caller chooses one. */
+    default Optional<String> fixedRegion() {
+        return Optional.of(region());
+    }
+
+    /** The caller's user or role, as the condition key aws:PrincipalArn has it. */
+    default String principalArn() {
+        return callerArn();
+    }
 
     /** Whether ARNs of a region name tables of this cluster. */
     boolean isOwnRegion(String region);

@@ -105,7 +105,7 @@ public final class CreateTableOperation {
         Optional<String> policy =
                 request.resourcePolicy().map(given -> ResourcePolicies.checked(given, context));
         policy.ifPresentOrElse(
-                document -> context.tryPolicy(document, _ -> create(wanted, policy)),
+                document -> context.tryPolicy(document, true, _ -> create(wanted, policy)),
                 () -> create(wanted, policy));
     }
 

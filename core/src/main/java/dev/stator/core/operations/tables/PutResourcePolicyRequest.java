@@ -5,6 +5,8 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 
@@ -13,16 +15,32 @@ import java.util.Optional;
  *
  * @param expectedRevisionId of the policy that it is to replace; NO_POLICY if there is to be none
  * @param mayRemoveSelfAccess whether the policy may keep its caller from putting another one
+ * @param restoredFrom the lost table or stream that had the policy, whose ARN it may name
+ * @param isOnlyForCaller whether a statement is added that denies all to every other principal
  */
 public record PutResourcePolicyRequest(
         String resourceArn,
         PolicyDocument policy,
         Optional<String> expectedRevisionId,
-        boolean mayRemoveSelfAccess)
+        boolean mayRemoveSelfAccess,
+        Optional<RestoredPolicies.Name> restoredFrom,
+        boolean isOnlyForCaller)
         implements ApiRequest {
     private static final ApiError LOCKED_OUT =
             new ApiError.AccessDenied(
                     "The new resource policy will not allow you to update the resource policy in the future. To put it all the same, set ConfirmRemoveSelfResourceAccess.");
+
+    /** What a router compiles in any case. */
+    private static final int GROWN_LENGTH_MAX = 40_960;
+
+    /** A request with DynamoDB's members only. */
+    public PutResourcePolicyRequest(
+            String resourceArn,
+            PolicyDocument policy,
+            Optional<String> expectedRevisionId,
+            boolean mayRemoveSelfAccess) {
+        this(resourceArn, policy, expectedRevisionId, mayRemoveSelfAccess, Optional.empty(), false);
+    }
 
     /** The policy is kept. */
     public record Response(String revisionId) implements ApiResponse {}
@@ -35,9 +53,16 @@ public record PutResourcePolicyRequest(
     @Override
     public void start(OperationContext context) {
         ResourceArns.Resource resource = ResourcePolicies.resource(resourceArn, context);
-        String document = ResourcePolicies.checked(policy, context);
+        String document = ResourcePolicies.checked(wanted(resource, context), context);
+        if (document.length() > Math.max(GROWN_LENGTH_MAX, policy.text().length())) {
+            throw Refusal.invalid(
+                    "With its new ARNs, the policy has more than "
+                            + GROWN_LENGTH_MAX
+                            + " characters");
+        }
         context.tryPolicy(
                 document,
+                restoredFrom.isEmpty(),
                 keepsAccess -> {
                     if (keepsAccess || mayRemoveSelfAccess) {
                         put(resource, document, context);
@@ -45,6 +70,34 @@ public record PutResourcePolicyRequest(
                         context.fail(LOCKED_OUT);
                     }
                 });
+    }
+
+    private PolicyDocument wanted(ResourceArns.Resource resource, OperationContext context) {
+        if (restoredFrom.isPresent()) {
+            var to =
+                    new RestoredPolicies.Name(
+                            resource.table().name(), resource.stream().map(StreamName::label));
+            return new PolicyDocument(
+                    RestoredPolicies.moved(
+                            policy.text(), restoredFrom.get(), to, context.fixedRegion()),
+                    policy.denies());
+        }
+        if (isOnlyForCaller) {
+            // The stored form ends with its statements.
+            String head = policy.text().substring(0, policy.text().lastIndexOf(']'));
+            return new PolicyDocument(head + "," + denialOfOthers(context) + "]}", true);
+        }
+        return policy;
+    }
+
+    private static String denialOfOthers(OperationContext context) {
+        // Without credentials, a client chooses its name.
+        String arn = context.principalArn().replaceAll("[^\\w+=,.@:/-]", "?");
+        return """
+        {"Effect":"Deny","Principal":"*","Action":"dynamodb:*","Resource":"*",\
+        "Condition":{"StringNotLike":{"aws:PrincipalArn":"%s"}}}\
+        """
+                .formatted(arn);
     }
 
     private void put(ResourceArns.Resource resource, String document, OperationContext context) {

@@ -12,6 +12,8 @@ import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.autoadmin.records.StreamRecord;
+import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.IndexWorkTest;
@@ -40,8 +42,10 @@ import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -494,6 +498,25 @@ class RestoreJobTest {
         assertThat(record(SOURCE).policy())
                 .extracting("document", "isEvaluated")
                 .containsExactly("{}", isEvaluated);
+    }
+
+    @Test
+    void theStreamOfALostClusterBeginsWithItsTagsAndItsPolicyForTheNewArn() {
+        var stream = new TableSettings.Stream(true, StreamViewType.NEW_IMAGE, "2020-01");
+        var tags = new TreeMap<>(Map.of("team", "payroll"));
+        var policy = new ResourcePolicy("\"arn:t/stream/2020-01\"", 5, true);
+        TableDescriptor table = record(SOURCE).table();
+        table = table.withSettings(table.settings().withStream(stream));
+        TableRecord old = record(SOURCE).withNextStream(new StreamResource(tags, policy));
+        loseCluster(old.changed(table).redefined(0));
+
+        restoreCluster("key");
+        world.run(2_000);
+        StreamRecord begun = record(SOURCE).loaded(0).streams().getFirst();
+
+        assertThat(begun.resource().tags()).isEqualTo(tags);
+        assertThat(ResourcePolicy.inEffect(begun.resource().policy()))
+                .contains("\"arn:t/stream/" + begun.label() + "\"");
     }
 
     @Test

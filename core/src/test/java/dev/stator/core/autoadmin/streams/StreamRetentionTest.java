@@ -50,6 +50,7 @@ class StreamRetentionTest {
                         List.of(),
                         null,
                         streams,
+                        StreamResource.NONE,
                         true,
                         List.of(),
                         Item.EMPTY));

@@ -11,7 +11,6 @@ import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.StreamRecord;
-import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.Dating;
@@ -617,9 +616,6 @@ public final class Inventory {
         StreamRecord stream = record.latestStream();
         if (stream != null && stream.settings().enabled()) {
             parts.add("any triggers");
-            if (!stream.resource().equals(StreamResource.NONE)) {
-                parts.add("the tags and the policy of its stream");
-            }
         }
         GlobalTable global = record.table().settings().global();
         if (global != null) {

@@ -1,0 +1,91 @@
+package dev.stator.core.operations.tables;
+
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Changes the ARNs in a stored policy, so that they name a restored table or stream as they named
+ * the lost one. The rest of the text stays as it is.
+ */
+public final class RestoredPolicies {
+    private static final Pattern DENY = Pattern.compile("(?i)\"Effect\"\\s*:\\s*\"Deny\"");
+    private static final Pattern ARN = Pattern.compile("\"arn:[^\"]*+");
+    private static final Pattern REGION =
+            Pattern.compile("(?<head>\"arn:[^:\"]*:dynamodb:)(?<region>[a-z0-9-]+)(?=:)");
+    private static final Pattern LABEL = Pattern.compile("(?<=/stream/).+");
+
+    /**
+     * A table or one of its streams.
+     *
+     * @param label empty for the table
+     */
+    public record Name(String table, Optional<String> label) {}
+
+    private RestoredPolicies() {}
+
+    public static boolean denies(String document) {
+        return DENY.matcher(document).find();
+    }
+
+    /**
+     * @param region of the new cluster; empty if it has none, since a Deny then holds in all
+     */
+    public static String moved(String document, Name from, Name to, Optional<String> region) {
+        String renamed =
+                ARN.matcher(document)
+                        .replaceAll(
+                                arn -> Matcher.quoteReplacement(renamed(arn.group(), from, to)));
+        return region.filter(_ -> denies(renamed))
+                .map(own -> inRegion(renamed, own))
+                .orElse(renamed);
+    }
+
+    private static String renamed(String arn, Name from, Name to) {
+        String named =
+                arn.replaceFirst(
+                        ":table/" + Pattern.quote(from.table()) + "(?=$|[/*])",
+                        Matcher.quoteReplacement(":table/" + to.table()));
+        if (from.label().isEmpty() || to.label().isEmpty()) {
+            return named;
+        }
+        String before = from.label().get();
+        String after = to.label().get();
+        return LABEL.matcher(named.replace(before, after))
+                .replaceFirst(label -> relabelled(label, before, after));
+    }
+
+    /** A pattern such as 2026-* may match the old label and miss the new one. */
+    private static String relabelled(MatchResult pattern, String before, String after) {
+        boolean isOfOldOnly = matches(pattern.group(), before) && !matches(pattern.group(), after);
+        return Matcher.quoteReplacement(isOfOldOnly ? after : pattern.group());
+    }
+
+    /** Takes as many steps as the product of the lengths, which a regular expression may exceed. */
+    private static boolean matches(String pattern, String label) {
+        boolean[] reaches = new boolean[label.length() + 1];
+        reaches[0] = true;
+        for (int at = 0; at < pattern.length(); at++) {
+            char wanted = pattern.charAt(at);
+            boolean[] next = new boolean[reaches.length];
+            next[0] = wanted == '*' && reaches[0];
+            for (int i = 1; i < next.length; i++) {
+                next[i] =
+                        wanted == '*'
+                                ? reaches[i] || next[i - 1]
+                                : reaches[i - 1]
+                                        && (wanted == '?' || wanted == label.charAt(i - 1));
+            }
+            reaches = next;
+        }
+        return reaches[label.length()];
+    }
+
+    /** A policy that names this region was written for it, and its other regions are meant. */
+    private static String inRegion(String document, String region) {
+        return REGION.matcher(document).results().anyMatch(it -> it.group("region").equals(region))
+                ? document
+                : REGION.matcher(document).replaceAll("${head}" + Matcher.quoteReplacement(region));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.stator.core.operations.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.operations.tables.RestoredPolicies.Name;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RestoredPoliciesTest {
+    private static final Name OLD = new Name("old", Optional.of("2026-12-01T10:00:00.000"));
+    private static final Name NEW = new Name("new", Optional.of("2027-01-02T11:00:00.000"));
+
+    private static String policy(String effect, String... arns) {
+        return "{\"Statement\":[{\"Effect\":\"%s\",\"Resource\":[\"arn:aws:dynamodb:%s\"]}]}"
+                .formatted(effect, String.join("\",\"arn:aws:dynamodb:", arns));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "old, new",
+        "old*, new*",
+        "old/index/*, new/index/*",
+        "older, older",
+        "old/stream/2026-12-01T10:00:00.000, new/stream/2027-01-02T11:00:00.000",
+        "*2026-12-01T10:00:00.000, *2027-01-02T11:00:00.000",
+        "*/stream/2026-1?-*, */stream/2027-01-02T11:00:00.000",
+        "old/stream/*, new/stream/*",
+        "old/stream/2025-*, new/stream/2025-*"
+    })
+    void anArnMatchesTheNewResourceIfItMatchedTheOld(String before, String after) {
+        assertThat(
+                        RestoredPolicies.moved(
+                                policy("Deny", "*:*:table/" + before), OLD, NEW, Optional.empty()))
+                .isEqualTo(policy("Deny", "*:*:table/" + after));
+    }
+
+    @Test
+    void onlyADenyThatWouldMissTheRegionIsMovedIntoIt() {
+        Optional<String> west = Optional.of("us-west-2");
+        String ofEast = policy("Deny", "us-east-1:*:table/t");
+        String ofBoth = policy("Deny", "us-east-1:*:table/t", "us-west-2:*:table/t/index/*");
+        String allowing = policy("Allow", "us-east-1:*:table/t");
+
+        assertThat(RestoredPolicies.moved(ofEast, OLD, NEW, west))
+                .isEqualTo(policy("Deny", "us-west-2:*:table/t"));
+        assertThat(RestoredPolicies.moved(ofEast, OLD, NEW, Optional.empty())).isEqualTo(ofEast);
+        assertThat(RestoredPolicies.moved(ofBoth, OLD, NEW, west)).isEqualTo(ofBoth);
+        assertThat(RestoredPolicies.moved(allowing, OLD, NEW, west)).isEqualTo(allowing);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.stator.tools.transfer;
+
+import dev.stator.interchange.json.Documents;
+import dev.stator.interchange.json.Json;
+import dev.stator.interchange.json.JsonWriter;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings back the policies of a recovered table and of its stream, so that no client that they deny
+ * can read in between. The table's own policy may deny the load, so it comes last.
+ *
+ * <pre>
+ * created   with the lock: a policy that denies all but the calls of the load
+ * reserved  the lock also denies those calls to every principal but the loader's
+ * loaded    the stream is enabled, and gets its tags and policy before anybody can write
+ * open      the table's own policy replaces the lock
+ * </pre>
+ *
+ * <p>A table needs no lock if its policies only allow.
+ */
+final class DumpedPolicies {
+    private static final String POLICY = "ResourcePolicy";
+    private static final String LOCK_ID = "ClosedUntilStatorImportEnds";
+    private static final String LOCK =
+            """
+            {"Version":"2012-10-17","Statement":[{"Sid":"%s","Effect":"Deny","Principal":"*","Resource":"*",
+            "NotAction":["dynamodb:BatchWriteItem","dynamodb:DescribeTable","dynamodb:UpdateTable",
+            "dynamodb:DeleteTable","dynamodb:DescribeTimeToLive","dynamodb:UpdateTimeToLive",
+            "dynamodb:UpdateContinuousBackups","dynamodb:TagResource","dynamodb:GetResourcePolicy",
+            "dynamodb:PutResourcePolicy","dynamodb:DeleteResourcePolicy"]}]}\
+            """
+                    .formatted(LOCK_ID);
+    private static final Pattern ACCOUNT = Pattern.compile(":(?:iam|sts)::(\\d{12}):");
+
+    private final String name;
+    private final AttributeValue.M table;
+    private final @Nullable AttributeValue stream;
+    private final TransferProgress progress;
+
+    DumpedPolicies(String name, AttributeValue.M table, TransferProgress progress) {
+        this.name = name;
+        this.table = table;
+        this.stream = Documents.member(table, "Stream");
+        this.progress = progress;
+    }
+
+    /** An identity's Deny may depend on the tags of the stream. */
+    boolean needsLock() {
+        String policies = Documents.text(table, POLICY) + Documents.text(stream, POLICY);
+        return policies.toLowerCase(Locale.ROOT).contains("deny")
+                || !Documents.elements(stream, "Tags").isEmpty();
+    }
+
+    void addLock(AttributesBuilder createRequest) {
+        if (needsLock()) {
+            createRequest.put(POLICY, new AttributeValue.S(LOCK));
+        }
+    }
+
+    /** Keeps other principals out, unless an earlier run has put the table's own policy. */
+    void reserve(String tableArn, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        if (!needsLock()) {
+            return;
+        }
+        String present = present(tableArn, client);
+        if (present.isEmpty() || present.contains(LOCK_ID)) {
+            AttributesBuilder request = about(tableArn);
+            request.put("Policy", new AttributeValue.S(LOCK));
+            request.put("OnlyForCaller", new AttributeValue.Bool(true));
+            send("PutResourcePolicy", request, client);
+            progress.note("the table is closed to other keys until it has its policies");
+        }
+    }
+
+    /** Returns the table's policy; empty if it has none. */
+    private static String present(String tableArn, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        try {
+            return client.call("GetResourcePolicy", encode(about(tableArn)))
+                    .member("Policy")
+                    .text();
+        } catch (RefusedException e) {
+            if (e.errorType().equals("PolicyNotFoundException")) {
+                return "";
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Gives the stream its tags and its policy.
+     *
+     * @throws TransferException if it lacks them. The table then keeps its lock
+     */
+    void protectStream(Json description, PatientClient client)
+            throws TransferException, InterruptedException {
+        if (stream == null && Documents.member(table, "StreamSpecification") != null) {
+            progress.note(
+                    "the stream gets no tags and no policy, because the earlier version that wrote schema.json has left them out; put them again before clients write");
+        }
+        List<AttributeValue> tags = Documents.elements(stream, "Tags");
+        if (tags.isEmpty() && Documents.member(stream, POLICY) == null) {
+            return;
+        }
+        String arn = description.member("LatestStreamArn").text();
+        if (arn.isEmpty()) {
+            throw new TransferException(unfinished("its stream is not enabled"));
+        }
+        progress.note("setting the tags and the policy of the stream");
+        try {
+            if (!tags.isEmpty()) {
+                AttributesBuilder request = about(arn);
+                request.put("Tags", new AttributeValue.L(tags));
+                send("TagResource", request, client);
+            }
+            put(stream, arn, "/stream/" + Documents.text(stream, "StreamLabel"), client);
+        } catch (RefusedException e) {
+            failUnlessInForce(e, "its stream's tags and policy are not set");
+        }
+    }
+
+    /** Puts the table's own policy, or else removes the lock. */
+    void open(String tableArn, PatientClient client)
+            throws TransferException, InterruptedException {
+        try {
+            if (needsLock() && !present(tableArn, client).contains(LOCK_ID)) {
+                return;
+            }
+            if (Documents.member(table, POLICY) != null) {
+                progress.note("setting " + POLICY);
+                put(table, tableArn, "", client);
+            } else if (needsLock()) {
+                send("DeleteResourcePolicy", about(tableArn), client);
+            }
+        } catch (RefusedException e) {
+            failUnlessInForce(e, "its policy is not set");
+        }
+    }
+
+    /** The restored policy may deny the retry of the call that has put it. The lock never does. */
+    private void failUnlessInForce(RefusedException refusal, String what) throws TransferException {
+        if (!refusal.isOfResourcePolicy()) {
+            throw refusal.asFailure(unfinished(what));
+        }
+    }
+
+    private String unfinished(String why) {
+        return "the table %s %s, because %s"
+                .formatted(name, needsLock() ? "stays closed to clients" : "is unfinished", why);
+    }
+
+    /**
+     * @param below what follows the table's name in the resource's old ARN
+     */
+    private void put(
+            @Nullable AttributeValue resource, String arn, String below, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        String policy = Documents.text(resource, POLICY);
+        if (policy.isEmpty()) {
+            return;
+        }
+        AttributesBuilder request = about(arn);
+        request.put("Policy", new AttributeValue.S(policy));
+        request.put("ConfirmRemoveSelfResourceAccess", new AttributeValue.Bool(true));
+        request.put(
+                "RestoredFrom",
+                new AttributeValue.S("table/" + Documents.text(table, "TableName") + below));
+        send("PutResourcePolicy", request, client);
+        List<String> accounts = ACCOUNT.matcher(policy).results().map(it -> it.group(1)).toList();
+        if (!accounts.isEmpty()
+                && accounts.stream().noneMatch(it -> arn.contains(":" + it + ":"))) {
+            progress.note(
+                    "the policy of %s names only principals of other accounts, such as %s"
+                            .formatted(arn, accounts.getFirst()));
+        }
+    }
+
+    private static AttributesBuilder about(String arn) {
+        AttributesBuilder request = new AttributesBuilder();
+        request.put("ResourceArn", new AttributeValue.S(arn));
+        return request;
+    }
+
+    private static void send(String operation, AttributesBuilder request, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        client.send(operation, encode(request));
+        client.succeeded();
+    }
+
+    static byte[] encode(AttributesBuilder request) {
+        return JsonWriter.bytes(json -> JsonWriter.writeDocument(request.toMap(), json));
+    }
+}
