@@ -29,6 +29,9 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
                     """
                             .split("\\s+"));
 
+    /** The keys of URLs, which are shown unless they have a part that may be a secret. */
+    private static final Set<String> URLS = Set.of("keysUrl", "proxy");
+
     /** A longer value is shown by its digest. */
     private static final int SHOWN_LENGTH_MAX = 2_048;
 
@@ -124,7 +127,7 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
             String digest = reader.fingerprint(entry, List.of(key));
             Optional<Json> shown =
                     Optional.ofNullable(entry.valueOf(key))
-                            .filter(_ -> SHOWN.contains(key))
+                            .filter(_ -> isShown(entry, key))
                             .map(node -> shown(node, reader))
                             .map(json ->
                                     json.written().length() > SHOWN_LENGTH_MAX
@@ -133,6 +136,12 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
             values.put(key, new Value(digest, shown));
         }
         return values;
+    }
+
+    private static boolean isShown(ConfigSection entry, String key) {
+        return URLS.contains(key)
+                ? textOf(entry, key).filter(url -> url.matches("[^@?#]*")).isPresent()
+                : SHOWN.contains(key);
     }
 
     /** A mapping in a list is a policy, which takes nothing from the environment. */

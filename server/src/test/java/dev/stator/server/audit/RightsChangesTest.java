@@ -122,6 +122,17 @@ class RightsChangesTest {
     }
 
     @Test
+    void anIssuersUrlIsShownUnlessItMayHaveASecret() throws IOException {
+        String file = FILE + "issuers: [{issuer: i, audience: a, keysUrl: 'https://127.0.0.1/";
+        run(read(file + "one'}]"));
+
+        assertThat(run(read(file + "two'}]"), read(file + "two?HIDDEN'}]")))
+                .hasSize(2)
+                .allMatch(
+                        each -> each.contains("'fields':['keysUrl']") && !each.contains("HIDDEN"));
+    }
+
+    @Test
     void aDamagedFileMakesAllRightsNew() throws IOException {
         List<String> first = run(read(FILE));
         Files.writeString(records.directory().resolve(".rights"), "[{");
