@@ -69,6 +69,7 @@ final class Comparison {
     private final LocalReplica replica;
     private final PeerWatch peer;
     private final LinkState.Kind kind;
+    private final Optional<ReplicaProgress.Round> passRound;
     private final KeyRange range;
     private final Owner owner;
 
@@ -84,11 +85,12 @@ final class Comparison {
     private List<KeyVersion> purgeable = List.of();
     private long readNanos;
 
-    Comparison(Scope scope, LinkState.Kind kind, KeyRange range, Owner owner) {
+    Comparison(Scope scope, LinkState.Pass order, KeyRange range, Owner owner) {
         this.scope = scope;
         this.replica = scope.replica();
         this.peer = scope.peer();
-        this.kind = kind;
+        this.kind = order.kind();
+        this.passRound = order.round();
         this.range = range;
         this.owner = owner;
         round = replica.global().round();
@@ -207,7 +209,7 @@ final class Comparison {
     }
 
     private void judge(List<Suspect> suspects) {
-        boolean areAllSent = haveThirdsSent();
+        boolean areAllSent = haveThirdsSent() && areThirdsThoseOfThePass();
         list(
                 suspects.stream().map(Suspect::item).toList(),
                 new ArrayList<>(),
@@ -228,6 +230,15 @@ final class Comparison {
         Version own = suspect.item().version();
         return suspect.hasEqualVersion()
                 || (own.timesKept() == 0 && own.region().equals(replica.global().region()));
+    }
+
+    /** A replica that has left may have sent its last writes to only some regions. */
+    private boolean areThirdsThoseOfThePass() {
+        return passRound
+                .filter(it ->
+                        it.epoch() == replica.epoch
+                                && it.replicaIds().size() == replica.global().replicas().size())
+                .isPresent();
     }
 
     /** A mark that follows a later save than the one first seen was set after the read. */

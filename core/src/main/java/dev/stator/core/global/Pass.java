@@ -41,7 +41,7 @@ final class Pass {
         void start() {
             isBusy = true;
             running++;
-            Runnable compare = () -> new Comparison(scope, order.kind(), left, this).start();
+            Runnable compare = () -> new Comparison(scope, order, left, this).start();
             if (order.kind() == LinkState.Kind.DAILY) {
                 scope.replica().context.paceDaily(compare);
             } else {
