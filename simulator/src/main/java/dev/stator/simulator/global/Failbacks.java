@@ -37,7 +37,7 @@ record Failbacks(
 
     /** Once the clocks are right again, a later write must beat the region's own. */
     void jumpClocks(Region victim) {
-        victim.setClockErrors(TimeUnit.DAYS.toMillis(1));
+        victim.setClockErrors(TimeUnit.HOURS.toMillis(12));
         script.pass(2 * Script.SECOND);
         victim.setClockErrors(0);
         script.pass(LATER_NANOS);

@@ -76,7 +76,10 @@ public final class GlobalHistory {
         RECENT_COPY,
         /** The same with a copy that has items whose tombstones are purged. */
         OLD_COPY,
-        /** All clocks of a region are a day ahead for two seconds. */
+        /**
+         * All clocks of a region are half a day ahead for two seconds. A whole one would expire its
+         * stream.
+         */
         CLOCK_JUMP,
         /** Each region is asked at once to delete the replica of another. */
         CROSSED_DELETIONS,
