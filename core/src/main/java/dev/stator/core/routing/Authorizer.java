@@ -23,15 +23,22 @@ public record Authorizer(
         Review review) {
     /** Looks for the statements of resource-based policies that cannot mean what they say. */
     public interface Review {
-        Review NONE = new Review() {};
+        Review NONE =
+                new Review() {
+                    @Override
+                    public void met(DescribeAccess resource) {}
+
+                    @Override
+                    public Optional<String> refusalOf(String json) {
+                        return Optional.empty();
+                    }
+                };
 
         /** The resource has a policy, or may be about to get one. */
-        default void met(DescribeAccess resource) {}
+        void met(DescribeAccess resource);
 
         /** Returns why no table or stream may get this valid policy. */
-        default Optional<String> refusalOf(String json) {
-            return Optional.empty();
-        }
+        Optional<String> refusalOf(String json);
     }
 
     /** For a router that meets no resource-based policy. It refuses requests that need one. */

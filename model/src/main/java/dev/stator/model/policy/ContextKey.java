@@ -39,7 +39,7 @@ record ContextKey(String name, @Nullable ConditionKey known, String tag) {
     static boolean isMisspelt(String name) {
         int slash = name.indexOf('/');
         String head = slash < 0 ? name : name.substring(0, slash + 1);
-        if (IamNames.conditionKeys().stream().anyMatch(head::equalsIgnoreCase)) {
+        if (AwsNames.CONDITION_KEYS.stream().anyMatch(head::equalsIgnoreCase)) {
             return slash >= 0 && (name.equals(head) || !name.equals(name.strip()));
         }
         String service = name.substring(0, Math.max(0, name.indexOf(':'))).toLowerCase(Locale.ROOT);

@@ -60,7 +60,7 @@ final class Reviewer {
 
     Reviewer(PolicyReview.Scope scope) {
         actions =
-                Stream.concat(IamNames.actions().stream(), scope.actions().stream().sorted())
+                Stream.concat(AwsNames.ACTIONS.stream(), scope.actions().stream().sorted())
                         .toList();
         arns = new ArnReview(scope.regions());
     }
@@ -278,7 +278,7 @@ final class Reviewer {
         if (!ContextKey.isMisspelt(written)) {
             return Optional.empty();
         }
-        String advice = meant(written.replaceFirst("/.*", "/"), IamNames.conditionKeys());
+        String advice = meant(written.replaceFirst("/.*", "/"), AwsNames.CONDITION_KEYS);
         return Optional.of(
                 "'" + written + "' is no condition key" + (advice.isEmpty() ? "." : advice));
     }

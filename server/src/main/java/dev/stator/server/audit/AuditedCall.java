@@ -86,6 +86,9 @@ public final class AuditedCall {
     /** A call that fails before its caller's policies are evaluated counts as a refusal. */
     private boolean awaitsDecision;
 
+    /** A batch or a transaction reports a denial in its answer, and not as its error. */
+    private boolean isPartlyDenied;
+
     private @Nullable String errorCode;
     private @Nullable String errorMessage;
 
@@ -194,6 +197,7 @@ public final class AuditedCall {
         if (decision.allows()) {
             return;
         }
+        isPartlyDenied |= isEnforced;
         addResource(part.resource());
         if (isOfData(request.operation()) && recordsDataOf(DataMembers.tableIn(part.resource()))) {
             dataRequest = request;
@@ -277,7 +281,17 @@ public final class AuditedCall {
 
     public synchronized void end() {
         if (!isEnded && !isOfCanary()) {
-            log.add(this, series(), () -> record().line());
+            // What has run of the request stays among the data.
+            Series series = series();
+            if (isPartlyDenied && isOfData() && !DENIED.equals(errorCode)) {
+                series = errorCode == null ? series : Series.DENIALS;
+                errorMessage =
+                        errorCode == null
+                                ? "A part of the request was denied. The rest may have been served."
+                                : errorCode;
+                errorCode = DENIED;
+            }
+            log.add(this, series, () -> record().line());
         }
         isEnded = true;
         dataRequest = null;

@@ -40,7 +40,7 @@ final class ControlMembers {
                     TableCreationParameters
                     UUID Resource EventSourceArn FunctionName Enabled BatchSize StartingPosition DestinationConfig
                     MaximumBatchingWindowInSeconds MaximumRecordAgeInSeconds MaximumRetryAttempts
-                    ParallelizationFactor BisectBatchOnFunctionError FunctionResponseTypes
+                    ParallelizationFactor BisectBatchOnFunctionError FunctionResponseTypes MetricsConfig
                     NodeName Drain Account AccountId Table Region Confirmed Paused Id Job Mode Reset Run From Cluster
                     Epoch Tables Begin CheckObjects CheckFiles Principal Operation
                     """

@@ -178,9 +178,7 @@ final class CheckCommand implements Callable<Integer> {
         try {
             ExplainedCall call = new ExplainedCall(asked);
             Principal principal =
-                    call.principal(
-                            new Sessions(identities.roles(), identities.keys()),
-                            identities::principalsNamed);
+                    call.principal(new Sessions(identities), identities::principalsNamed);
             OfflineRouter router = new OfflineRouter(access, principal);
             for (String table :
                     Objects.requireNonNullElse(tables.<String[]>getValue(), new String[0])) {

@@ -27,12 +27,11 @@ public record CallTarget(
     private static final NestedKey<Optional<String>> ACCESS_KEY_ID =
             NestedKey.text(
                             "accessKeyId",
-                            CredentialsFile.ACCESS_KEY_FORM,
+                            CredentialForms.ACCESS_KEY,
                             "Sign each call with this key, by Signature Version 4.")
                     .optional();
     private static final NestedKey<Optional<String>> SECRET_ACCESS_KEY =
-            NestedKey.text("secretAccessKey", CredentialsFile.SECRET_FORM, "Its secret.")
-                    .optional();
+            NestedKey.text("secretAccessKey", CredentialForms.SECRET, "Its secret.").optional();
     private static final NestedKey<Optional<String>> REGION =
             NestedKey.text(
                             "region",
@@ -127,6 +126,14 @@ public record CallTarget(
                     "expected http://[USER:PASSWORD@]HOST[:PORT], or the word " + OF_ENVIRONMENT);
         }
         return proxy;
+    }
+
+    static URI endpointOf(String text) {
+        URI url = urlOf(text);
+        if (url.getRawQuery() != null || url.getRawFragment() != null) {
+            throw new ConfigException("expected a URL without ? and #");
+        }
+        return url;
     }
 
     public boolean isEncrypted() {

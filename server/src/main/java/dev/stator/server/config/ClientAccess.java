@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * How clients reach the server, and who they may be.
@@ -61,7 +62,7 @@ public record ClientAccess(
             throw new ConfigException(
                     PolicyMode.KEY + " belongs in the credentials file, " + file.get());
         }
-        CredentialRules rules = CredentialRules.of(settings);
+        CredentialRules rules = rulesOf(settings);
         Optional<CredentialsFile> source =
                 file.map(CredentialsFile::at)
                         .or(() -> settings.get(Setting.CREDENTIALS))
@@ -76,6 +77,17 @@ public record ClientAccess(
                 settings.get(Setting.ALLOWED_ORIGINS),
                 settings.get(Setting.ALLOWED_HOSTS),
                 settings.get(Setting.TRUSTED_PROXIES));
+    }
+
+    private static CredentialRules rulesOf(Settings settings) {
+        return new CredentialRules(
+                Stream.of(
+                                settings.get(Setting.REGION).stream(),
+                                settings.get(Setting.REGIONS).stream(),
+                                settings.get(Setting.PEERS).stream().map(PeerEntry::region))
+                        .flatMap(names -> names)
+                        .toList(),
+                settings.get(Setting.STRICT));
     }
 
     /** Returns the access keys to begin with; empty to accept any. */

@@ -1,7 +1,6 @@
 package dev.stator.server.config;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What the configuration says about how credentials and policies are read.
@@ -11,15 +10,4 @@ import java.util.stream.Stream;
  */
 public record CredentialRules(List<String> regions, boolean isStrict) {
     public static final CredentialRules LENIENT = new CredentialRules(List.of(), false);
-
-    static CredentialRules of(Settings settings) {
-        return new CredentialRules(
-                Stream.of(
-                                settings.get(Setting.REGION).stream(),
-                                settings.get(Setting.REGIONS).stream(),
-                                settings.get(Setting.PEERS).stream().map(PeerEntry::region))
-                        .flatMap(names -> names)
-                        .toList(),
-                settings.get(Setting.STRICT));
-    }
 }

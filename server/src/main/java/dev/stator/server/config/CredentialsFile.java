@@ -3,7 +3,6 @@ package dev.stator.server.config;
 import dev.stator.model.policy.Principal;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,27 +21,22 @@ import java.util.stream.Stream;
 public final class CredentialsFile {
     public static final int CREDENTIALS_MAX = 10_000;
 
-    private static final int ACCESS_KEY_LENGTH_MAX = 128;
-    private static final int SECRET_LENGTH_MAX = 256;
     private static final int SESSION_TOKEN_LENGTH_MAX = 4096;
-
-    static final Function<String, String> ACCESS_KEY_FORM =
-            visible("an access key id", ACCESS_KEY_LENGTH_MAX);
-    static final Function<String, String> SECRET_FORM =
-            visible("a secret access key", SECRET_LENGTH_MAX);
 
     private static final NestedKey<String> ACCESS_KEY_ID =
             NestedKey.text(
-                    "accessKeyId", ACCESS_KEY_FORM, "The access key ID, of up to 128 characters.");
+                    "accessKeyId",
+                    CredentialForms.ACCESS_KEY,
+                    "The access key ID, of up to 128 characters.");
     private static final NestedKey<String> SECRET_ACCESS_KEY =
             NestedKey.of(
                     "secretAccessKey",
-                    (entry, key) -> secret(entry, key, SECRET_FORM),
+                    (entry, key) -> secret(entry, key, CredentialForms.SECRET),
                     "Its secret, of up to 256 characters.");
     private static final NestedKey<String> ACCOUNT =
             NestedKey.text(
                             "account",
-                            CredentialsFile::account,
+                            CredentialForms::account,
                             "The account whose tables this key uses: twelve digits.")
                     .orElse(Credential.DEFAULT_ACCOUNT_ID, Credential.DEFAULT_ACCOUNT_ID);
     private static final NestedKey<Optional<String>> SESSION_TOKEN =
@@ -52,13 +46,14 @@ public final class CredentialsFile {
                                     secret(
                                             entry,
                                             key,
-                                            visible("a session token", SESSION_TOKEN_LENGTH_MAX)),
+                                            CredentialForms.visible(
+                                                    "a session token", SESSION_TOKEN_LENGTH_MAX)),
                             "The token of temporary credentials, which each request must carry.")
                     .optional();
     private static final NestedKey<Optional<Instant>> EXPIRES =
             NestedKey.text(
                             "expires",
-                            CredentialsFile::instant,
+                            CredentialForms::instant,
                             "With sessionToken: when the key expires, such as 2030-12-31T23:59:59Z.")
                     .optional();
     private static final NestedKey<Boolean> OPERATOR =
@@ -275,31 +270,5 @@ public final class CredentialsFile {
             throw section.refuse(EXPIRES.key(), "is for keys with a sessionToken only");
         }
         return credential;
-    }
-
-    static String account(String text) {
-        if (!text.matches("[0-9]{12}")) {
-            throw new ConfigException("'" + text + "' is not an account of 12 digits");
-        }
-        return text;
-    }
-
-    static Instant instant(String text) {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeParseException e) {
-            throw new ConfigException("'" + text + "' is not a time such as 2030-12-31T23:59:59Z");
-        }
-    }
-
-    /** The value is not repeated in the message: it may be a secret. */
-    static Function<String, String> visible(String what, int lengthMax) {
-        return text -> {
-            if (text.length() > lengthMax || !text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-                throw new ConfigException(
-                        "is not %s of 1 to %d visible ASCII characters".formatted(what, lengthMax));
-            }
-            return text;
-        };
     }
 }

@@ -85,14 +85,6 @@ public record FunctionEntry(
         return text;
     }
 
-    static URI endpointOf(String text) {
-        URI url = CallTarget.urlOf(text);
-        if (url.getRawQuery() != null || url.getRawFragment() != null) {
-            throw new ConfigException("expected a URL without ? and #");
-        }
-        return url;
-    }
-
     private static Duration timeoutOf(String text) {
         if (!text.matches("[1-9][0-9]{0,2}[sm]")
                 || Parsers.period(text).compareTo(TIMEOUT_MAX) > 0) {

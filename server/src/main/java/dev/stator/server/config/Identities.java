@@ -116,11 +116,14 @@ public record Identities(
     }
 
     /**
-     * Returns why a strict server refuses a valid policy that a client sends. No principal is a
+     * Returns why a strict server refuses a valid policy for a table or a stream. No principal is a
      * reason.
      */
-    public Optional<String> refusalOf(Policy.Kind kind, String json) {
-        return PolicyReader.review("", kind, json, rules.regions()).review().mistakes().stream()
+    public Optional<String> refusalOf(String json) {
+        return PolicyReader.review("", Policy.Kind.RESOURCE, json, rules.regions())
+                .review()
+                .mistakes()
+                .stream()
                 .findFirst()
                 .map(Mistake::line);
     }

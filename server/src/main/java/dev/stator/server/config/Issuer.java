@@ -25,7 +25,7 @@ import java.util.function.Function;
  * @param audiences one at least
  */
 public record Issuer(String name, List<String> audiences, Keys keys) {
-    static final Function<String, String> CLAIM_FORM = CredentialsFile.visible("a text", 255);
+    static final Function<String, String> CLAIM_FORM = CredentialForms.visible("a text", 255);
 
     private static final int AUDIENCES_MAX = 100;
     private static final int RSA_BITS_MIN = 2048;

@@ -37,12 +37,12 @@ public record PeerEntry(
     private static final NestedKey<String> SECRET =
             NestedKey.text(
                     "secret",
-                    CredentialsFile.SECRET_FORM.andThen(PeerEntry::secretOf),
+                    CredentialForms.SECRET.andThen(PeerEntry::secretOf),
                     "Signs the calls and answers between the two regions, so both must have the same, except while you change it. It has 32 to 256 characters; 'openssl rand -hex 32' creates one.");
     private static final NestedKey<Optional<String>> SECOND_SECRET =
             NestedKey.text(
                             "secondSecret",
-                            CredentialsFile.SECRET_FORM.andThen(PeerEntry::secretOf),
+                            CredentialForms.SECRET.andThen(PeerEntry::secretOf),
                             "Another secret with which that region may sign its calls, while you change the secret. It has the same form. This region signs no call with it.")
                     .optional();
     private static final NestedKey<List<String>> ACCOUNTS =
@@ -96,7 +96,7 @@ public record PeerEntry(
         if (words.size() > ENDPOINTS_MAX) {
             throw new ConfigException("at most " + ENDPOINTS_MAX + " URLs are allowed");
         }
-        List<URI> urls = words.stream().map(String::strip).map(FunctionEntry::endpointOf).toList();
+        List<URI> urls = words.stream().map(String::strip).map(CallTarget::endpointOf).toList();
         if (urls.stream()
                 .anyMatch(url -> url.getUserInfo() != null || url.getPath().length() > 1)) {
             throw new ConfigException("expected URLs without a user and a path");

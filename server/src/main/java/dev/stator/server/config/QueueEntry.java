@@ -71,7 +71,7 @@ public record QueueEntry(
     }
 
     private static URI urlOf(String text) {
-        URI url = FunctionEntry.endpointOf(text);
+        URI url = CallTarget.endpointOf(text);
         if (url.getUserInfo() != null) {
             throw new ConfigException("expected a URL without a user");
         }

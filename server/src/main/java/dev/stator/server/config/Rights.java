@@ -25,7 +25,7 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
                     """
                     accessKeyId account expires operator user tags policies policyMode
                     name users issuer subjects sessionTags maxSessionDuration revokeSessionsBefore
-                    path roles tagsFromTokens audience keysFile authority
+                    path roles audience keysFile authority
                     """
                             .split("\\s+"));
 

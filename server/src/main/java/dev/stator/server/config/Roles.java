@@ -29,7 +29,6 @@ public record Roles(
      * @param roles the names of those whose sessions may assume this one
      * @param issuer of the subjects' tokens; empty if there are no subjects
      * @param sessionTags the keys that a caller may set, in lower case
-     * @param takesTagsFromTokens whether a web token may set them too
      */
     public record Role(
             Principal principal,
@@ -39,7 +38,6 @@ public record Roles(
             String issuer,
             List<String> subjects,
             Set<String> sessionTags,
-            boolean takesTagsFromTokens,
             int durationSecondsMax,
             Instant revokedBefore) {
         public String arn() {

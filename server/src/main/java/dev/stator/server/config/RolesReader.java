@@ -43,7 +43,7 @@ final class RolesReader {
     private static final NestedKey<String> ACCOUNT =
             NestedKey.text(
                             "account",
-                            CredentialsFile::account,
+                            CredentialForms::account,
                             "The account whose tables the role uses.")
                     .orElse(Credential.DEFAULT_ACCOUNT_ID, Credential.DEFAULT_ACCOUNT_ID);
     private static final NestedKey<Boolean> POLICIES =
@@ -77,12 +77,6 @@ final class RolesReader {
                     "sessionTags",
                     RolesReader::lowerCase,
                     "The tag keys to which a caller or its web token may give any value, for aws:PrincipalTag. Inherited transitive tags must be listed too.");
-    private static final NestedKey<Optional<Boolean>> TAGS_FROM_TOKENS =
-            NestedKey.of(
-                            "tagsFromTokens",
-                            ConfigSection::bool,
-                            "Whether web tokens may set the sessionTags. By default they may, unless the role has the key users. If not, a token with tags is refused.")
-                    .optional();
     private static final NestedKey<Integer> MAX_DURATION =
             NestedKey.text(
                             "maxSessionDuration",
@@ -92,7 +86,7 @@ final class RolesReader {
     private static final NestedKey<Instant> REVOKE_BEFORE =
             NestedKey.text(
                             "revokeSessionsBefore",
-                            CredentialsFile::instant,
+                            CredentialForms::instant,
                             "Ends the sessions that began before this time, such as 2030-12-31T23:59:59Z.")
                     .orElse(Instant.MIN, "");
     static final List<NestedKey<?>> ROLE_KEYS =
@@ -107,7 +101,6 @@ final class RolesReader {
                     ROLE_ISSUER,
                     SUBJECTS,
                     SESSION_TAGS,
-                    TAGS_FROM_TOKENS,
                     MAX_DURATION,
                     REVOKE_BEFORE);
 
@@ -179,7 +172,6 @@ final class RolesReader {
                         SUBJECTS.in(entry),
                         Set.copyOf(SESSION_TAGS.in(entry)),
                         // Beside users, the tags may be meant for those alone.
-                        TAGS_FROM_TOKENS.in(entry).orElse(!entry.has(USERS.key())),
                         MAX_DURATION.in(entry),
                         REVOKE_BEFORE.in(entry));
         if (!role.subjects().isEmpty() && !issuers.contains(role.issuer())) {

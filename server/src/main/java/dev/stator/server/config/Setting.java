@@ -457,7 +457,7 @@ public final class Setting<T> {
                             "Read the lists 'functions' and 'queues' from this file, of 1 MiB at most. Changes take effect within two seconds. An invalid file is ignored and raises an alarm, unless the server is starting.")
                     .optional();
     public static final Setting<Optional<URI>> LAMBDA_ENDPOINT =
-            key("lambdaEndpoint", Parser.text("URL", FunctionEntry::endpointOf))
+            key("lambdaEndpoint", Parser.text("URL", CallTarget::endpointOf))
                     .flag("--lambda-endpoint")
                     .only(Command.START)
                     .shownAs(CallTarget::serverOf)

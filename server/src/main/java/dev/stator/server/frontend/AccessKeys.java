@@ -222,9 +222,6 @@ public final class AccessKeys implements CredentialStore {
         }
         issuerKeys.follow(identities.roles().issuers().values());
         return new InForce(
-                identities,
-                keys,
-                new Sessions(identities.roles(), identities.keys(), issuerKeys),
-                conditionsOf(identities));
+                identities, keys, new Sessions(identities, issuerKeys), conditionsOf(identities));
     }
 }

@@ -62,9 +62,7 @@ final class StoredPolicies implements Authorizer.Review {
     @Override
     public Optional<String> refusalOf(String json) {
         Identities now = identities.get();
-        return now.rules().isStrict()
-                ? now.refusalOf(Policy.Kind.RESOURCE, json)
-                : Optional.empty();
+        return now.rules().isStrict() ? now.refusalOf(json) : Optional.empty();
     }
 
     synchronized List<Mistake> mistakes() {

@@ -25,7 +25,7 @@ final class TemplateTriggers {
                     "EventSourceArn|Stream|FunctionName|Enabled|StartingPosition(Timestamp)?|BatchSize"
                             + "|Maximum(BatchingWindowInSeconds|RecordAgeInSeconds|RetryAttempts)"
                             + "|ParallelizationFactor|BisectBatchOnFunctionError|FilterCriteria"
-                            + "|FunctionResponseTypes|DestinationConfig|TumblingWindowInSeconds");
+                            + "|FunctionResponseTypes|MetricsConfig|DestinationConfig|TumblingWindowInSeconds");
     private static final Pattern FUNCTION_TYPE =
             Pattern.compile("AWS::(Lambda|Serverless)::Function");
 

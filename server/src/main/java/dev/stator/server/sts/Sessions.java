@@ -3,11 +3,15 @@ package dev.stator.server.sts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.model.policy.ConditionKey;
+import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.auth.CredentialStore;
 import dev.stator.server.auth.CredentialStore.AccessKey;
+import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Credential;
+import dev.stator.server.config.CredentialRules;
+import dev.stator.server.config.Identities;
 import dev.stator.server.config.Issuer;
 import dev.stator.server.config.Roles;
 import dev.stator.server.json.PolicyReader;
@@ -40,7 +44,7 @@ import javax.crypto.SecretKey;
  * holds only while the sessions before it would, except that it may outlast their expiry.
  */
 public final class Sessions {
-    public static final Sessions NONE = new Sessions(Roles.NONE, List.of());
+    public static final Sessions NONE = new Sessions(ClientAccess.OPEN.identities());
 
     /**
      * The largest session policy fits, and the token passes proxies that allow 8 KiB for a header.
@@ -56,6 +60,7 @@ public final class Sessions {
     private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
 
     private final Roles roles;
+    private final CredentialRules rules;
     private final IssuerKeys issuerKeys;
     private final Set<String> accounts;
 
@@ -74,18 +79,19 @@ public final class Sessions {
     }
 
     /** Creates sessions for which no keys of issuers are fetched. */
-    public Sessions(Roles roles, List<Credential> keys) {
-        this(roles, keys, new IssuerKeys());
+    public Sessions(Identities identities) {
+        this(identities, new IssuerKeys());
     }
 
-    public Sessions(Roles roles, List<Credential> keys, IssuerKeys issuerKeys) {
-        this.roles = roles;
+    public Sessions(Identities identities, IssuerKeys issuerKeys) {
+        this.roles = identities.roles();
+        this.rules = identities.rules();
         this.issuerKeys = issuerKeys;
         accounts =
                 roles.byArn().values().stream()
                         .map(role -> role.principal().accountId())
                         .collect(Collectors.toSet());
-        for (Credential key : keys) {
+        for (Credential key : identities.keys()) {
             userEnds.merge(
                     key.principal().arn(),
                     key.expires().orElse(Instant.MAX),
@@ -136,21 +142,34 @@ public final class Sessions {
     /** Returns the role of a session, if it and all earlier ones of its chain still hold. */
     private Optional<Roles.Role> grantorOf(Grant grant) {
         return roleFor(grant.roleArn(), grant.origin(), grant.issued())
-                .filter(role -> tagObstacle(role, grant.origin(), grant.tags()).isEmpty());
+                .filter(role -> tagObstacle(role, grant.tags()).isEmpty());
     }
 
     /** Returns why the role does not allow the tags. */
-    static Optional<String> tagObstacle(Roles.Role role, Grant.Origin caller, SessionTags tags) {
+    static Optional<String> tagObstacle(Roles.Role role, SessionTags tags) {
         if (!tags.haveOnly(role.sessionTags())) {
             return Optional.of("the role's sessionTags do not list the tag");
         }
-        if (caller instanceof Grant.Web
-                && !role.takesTagsFromTokens()
-                && !tags.values().isEmpty()) {
-            return Optional.of(
-                    "the role needs 'tagsFromTokens: true' to take tags from a web token");
-        }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the mistakes of a valid session policy.
+     *
+     * @throws StsException if it has one, and the server is strict
+     */
+    List<String> review(String policy) {
+        List<String> mistakes =
+                PolicyReader.review("", Policy.Kind.SESSION, policy, rules.regions())
+                        .review()
+                        .mistakes()
+                        .stream()
+                        .map(Mistake::line)
+                        .toList();
+        if (rules.isStrict() && !mistakes.isEmpty()) {
+            throw new StsException("MalformedPolicyDocument", mistakes.getFirst());
+        }
+        return mistakes;
     }
 
     Issued issue(Roles.Role role, Grant grant, int tokenLengthMin) {

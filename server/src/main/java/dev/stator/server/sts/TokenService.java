@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The operations of STS. A role that does not exist is denied like one that does not name the
@@ -99,7 +100,7 @@ public final class TokenService {
                     new AccessRequest(
                             caller, each, asked.roleArn(), withTags(context, asked, role)));
         }
-        Optional<String> obstacle = Sessions.tagObstacle(role, origin, tags);
+        Optional<String> obstacle = Sessions.tagObstacle(role, tags);
         if (obstacle.isPresent()) {
             throw denied(caller, TAG_SESSION, asked, " because " + obstacle.get());
         }
@@ -212,7 +213,7 @@ public final class TokenService {
                                 deniedToToken(
                                         "sts:AssumeRoleWithWebIdentity",
                                         "no role of that ARN names the subject " + who.subject()));
-        Optional<String> obstacle = Sessions.tagObstacle(role, origin, who.tags());
+        Optional<String> obstacle = Sessions.tagObstacle(role, who.tags());
         if (obstacle.isPresent()) {
             throw deniedToToken(
                     TAG_SESSION,
@@ -270,7 +271,12 @@ public final class TokenService {
         Optional.ofNullable(session.session())
                 .map(Principal.Session::policy)
                 .ifPresent(policy ->
-                        warnings.log("a session policy for " + grant.roleArn(), policy.warnings()));
+                        warnings.log(
+                                "a session policy for " + grant.roleArn(),
+                                Stream.concat(
+                                                sessions.review(grant.policy()).stream(),
+                                                policy.warnings().stream())
+                                        .toList()));
         String credentials =
                 element(
                         "Credentials",

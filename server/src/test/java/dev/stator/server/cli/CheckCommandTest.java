@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.model.policy.Policy;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Settings;
@@ -134,11 +133,8 @@ class CheckCommandTest {
                  "Condition": {"StringEquals": {"dynamodb:Select": "COUNT"}}}}\
                 """;
 
-        assertThat(start().identities().refusalOf(Policy.Kind.RESOURCE, policy)).isEmpty();
-        assertThat(
-                        start().identities()
-                                .refusalOf(
-                                        Policy.Kind.RESOURCE, policy.replace("Select", "Selected")))
+        assertThat(start().identities().refusalOf(policy)).isEmpty();
+        assertThat(start().identities().refusalOf(policy.replace("Select", "Selected")))
                 .isPresent();
     }
 
@@ -167,6 +163,14 @@ class CheckCommandTest {
 
         assertThat(check("--as", "shop", "--table", guarded, "PutItem", put("acme"))).isOne();
         assertThat(said()).contains("Deny in a resource-based policy");
+    }
+
+    @Test
+    void aCandidateReplacesTheCredentialsOfTheConfiguration() throws IOException {
+        write("new.yaml", KEYS.replace("tenant.json", "other.json"));
+        assertThat(check("--credentials", config.resolveSibling("new.yaml").toString()))
+                .isEqualTo(2);
+        assertThat(said()).contains("new.yaml:7", "other.json: no such file");
     }
 
     @Test

@@ -123,7 +123,7 @@ class IssuerKeysTest {
         Identities read =
                 CredentialsFile.read(Files.writeString(directory.resolve("keys.yaml"), text));
         keys.follow(read.roles().issuers().values());
-        sessions = new Sessions(read.roles(), read.keys(), keys);
+        sessions = new Sessions(read, keys);
     }
 
     /** Returns the code of the error, if there is one. */

@@ -56,7 +56,7 @@ class RoleChainTest {
     }
 
     private Sessions sessions() {
-        return new Sessions(identities.roles(), identities.keys());
+        return new Sessions(identities);
     }
 
     private TokenService.Answer ask(Principal caller, String role, String more) {

@@ -130,7 +130,7 @@ class TokenServiceTest {
 
     /** Each call stands for another router. */
     private static Sessions sessionsOf(Identities read) {
-        return new Sessions(read.roles(), read.keys());
+        return new Sessions(read);
     }
 
     private record Temporary(String id, String secret, String token, String expiration) {
@@ -198,7 +198,7 @@ class TokenServiceTest {
                 new AppenderBase<>() {
                     @Override
                     protected void append(ILoggingEvent event) {
-                        if (event.getFormattedMessage().contains("other:Lacking")) {
+                        if (event.getFormattedMessage().contains("aws:Lacking")) {
                             lines.add(event.getFormattedMessage());
                         }
                     }
@@ -207,7 +207,7 @@ class TokenServiceTest {
         root.addAppender(log);
         try {
             for (int i = 0; i < 600; i++) {
-                String key = "other:Lacking" + i / 2 + "\\n" + "x".repeat(1_500);
+                String key = "aws:Lacking" + i / 2 + "\\n" + "x".repeat(1_500);
                 own.assumeRole(
                         ada,
                         (_, _) -> null,
@@ -222,8 +222,7 @@ class TokenServiceTest {
                 .hasSizeBetween(100, 200)
                 .doesNotHaveDuplicates()
                 .allMatch(line -> line.matches("[ -~]{1,1010}"));
-        assertThat(lines.getFirst())
-                .contains(ROLE, "never sets the condition key other:Lacking0?x");
+        assertThat(lines.getFirst()).contains(ROLE, "'aws:Lacking0?x");
     }
 
     @Test
@@ -605,13 +604,13 @@ class TokenServiceTest {
     }
 
     @Test
-    void aTokenSetsTagsBesideUsersOnlyIfItsRoleSaysSo() throws Exception {
+    void aTokenSetsTheTagsThatItsRoleLists() throws Exception {
         for (String claims :
                 List.of(
                         "'@':{'principal_tags':{'TENANT':['t1']},'transitive_tag_keys':['tenant']}",
                         "'@/principal_tags/TENANT':'t1','@/transitive_tag_keys':['tenant']")) {
             String token = taggedToken(claims);
-            for (String users : List.of("#", "tagsFromTokens: true\n    users:")) {
+            for (String users : List.of("#", "users:")) {
                 identities = read(FILE.replace("users:", users));
                 Temporary session = assumeWith(token);
                 Principal principal = principalOf(session);
@@ -622,9 +621,8 @@ class TokenServiceTest {
                                         .transitiveKeys())
                         .containsExactly("tenant");
 
-                identities = read(FILE);
+                identities = read(FILE.replace("sessionTags:", "#"));
                 assertThat(find(session)).isEmpty();
-                assertThatThrownBy(() -> assumeWith(token)).hasMessageContaining("tagsFromTokens");
             }
         }
     }
