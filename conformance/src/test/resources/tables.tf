@@ -12,12 +12,13 @@ provider "aws" {
   access_key                  = "ada"
   secret_key                  = "secret"
   skip_credentials_validation = true
-  skip_requesting_account_id  = true
   skip_metadata_api_check     = true
   endpoints {
     dynamodb = var.endpoint
+    iam      = var.endpoint
     kms      = var.endpoint
     lambda   = var.endpoint
+    sts      = var.endpoint
   }
 }
 

@@ -15,6 +15,7 @@ import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ReplicaOverrides;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableSettings;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,8 @@ public final class ReplicaRules {
 
     /** Checks that the regions have a replica, or may get one. */
     static void checkRegions(
-            List<ReplicaUpdate> updates, @Nullable GlobalTable global, OperationContext context) {
+            List<ReplicaUpdate> updates, TableSettings settings, OperationContext context) {
+        GlobalTable global = settings.global();
         ReplicaUpdate first = updates.getFirst();
         boolean isLocal =
                 first.region().equals(global == null ? context.region() : global.region());
@@ -107,6 +109,10 @@ public final class ReplicaRules {
         }
         if (first.kind() == ReplicaUpdate.Kind.CREATE) {
             checkConfigured(first.region(), context);
+        } else if (global == null && !settings.former().ids().isEmpty()) {
+            // Terraform deletes a table's last replica twice, and goes on only after these words.
+            throw ApiException.validation(
+                    "Replica specified in the Replica Update or Replica Delete action of the request was not found.");
         } else {
             checkMembers(updates.stream().map(ReplicaUpdate::region).toList(), global);
         }
