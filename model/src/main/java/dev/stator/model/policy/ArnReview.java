@@ -12,6 +12,9 @@ import java.util.stream.Stream;
  * @param regions see {@link PolicyReview.Scope}
  */
 record ArnReview(List<String> regions) {
+    static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]{0,256}+)}");
+
+    private static final int REGION_LENGTH_MAX = 100;
     private static final String PARTS = "(index|stream|backup|export|import)";
     private static final Pattern RESOURCE =
             Pattern.compile("global-table/[\\w.-]+|table/[\\w.-]+(/" + PARTS + "/[\\w.:-]+)?");
@@ -21,7 +24,7 @@ record ArnReview(List<String> regions) {
 
     Optional<String> faultOf(String text) {
         // A variable stands for any text.
-        String[] parts = text.replaceAll("\\$\\{[^}]*}", "*").split(":", 6);
+        String[] parts = VARIABLE.matcher(text).replaceAll("*").split(":", 6);
         if (parts.length < 3 || isPattern(parts[2])) {
             return Optional.empty();
         }
@@ -33,6 +36,10 @@ record ArnReview(List<String> regions) {
                                 : IamNames.SERVICES.contains(parts[2])
                                         ? Optional.of("it ends in a space")
                                                 .filter(_ -> !text.equals(text.strip()))
+                                                .or(() ->
+                                                        parts.length > 3
+                                                                ? faultOfRegion(parts[3])
+                                                                : Optional.empty())
                                         : IamNames.serviceMeantBy(parts[2])
                                                 .map(meant ->
                                                         "did you mean the service " + meant + "?");
@@ -42,6 +49,16 @@ record ArnReview(List<String> regions) {
     private Optional<String> ofDynamoDb(String[] parts) {
         if (!isPattern(parts[1]) && !parts[1].matches("aws(-[a-z-]+)?")) {
             return Optional.of("its partition is not aws");
+        }
+        if (parts.length > 3
+                && regions.contains(parts[3])
+                && !isPattern(parts[1])
+                && !parts[1].equals(IamNames.partitionOf(parts[3]))) {
+            return Optional.of("its partition is not " + IamNames.partitionOf(parts[3]));
+        }
+        String last = parts[parts.length - 1];
+        if (parts.length < 6 && last.contains("/") && !last.endsWith("*")) {
+            return Optional.of("it lacks a region or an account");
         }
         // A wildcard also matches colons, so it may stand for what is missing.
         if (parts.length > 4
@@ -81,9 +98,15 @@ record ArnReview(List<String> regions) {
     }
 
     /** A policy may be meant for other regions too, so only a near miss is a mistake. */
-    Optional<String> faultOfRegion(String text) {
+    Optional<String> faultOfRegion(String written) {
+        if (written.length() > REGION_LENGTH_MAX || regions.contains(written)) {
+            return Optional.empty();
+        }
+        String text = written.replaceFirst("-[*?]$", "-1");
+        // Only the numbers of AWS's regions have one digit.
         boolean isSibling =
                 regions.stream()
+                        .filter(OF_AWS.asMatchPredicate().negate())
                         .anyMatch(it ->
                                 it.replaceFirst("\\d+$", "1")
                                         .equals(text.replaceFirst("\\d+$", "1")));
@@ -91,10 +114,10 @@ record ArnReview(List<String> regions) {
             return Optional.empty();
         }
         return Misspelling.meant(text, regions)
-                .map(meant -> "'%s' is no region; did you mean %s?".formatted(text, meant));
+                .map(meant -> "'%s' is no region; did you mean %s?".formatted(written, meant));
     }
 
-    private static boolean isPattern(String text) {
+    static boolean isPattern(String text) {
         return text.contains("*") || text.contains("?");
     }
 }

@@ -54,12 +54,14 @@ record Condition(Operator operator, ContextKey key, List<Object> operands) {
         if (text.equals("*")) {
             return isOfDeny && !isNegated ? text : "";
         }
-        boolean isShort =
-                text.startsWith("arn:")
-                        && !text.contains("${")
-                        && !text.endsWith("*")
-                        && text.split(":", -1).length < 6;
-        return isShort && !(isOfDeny && isNegated) ? text + ":*" : text;
+        return isShortArn(text) && !(isOfDeny && isNegated) ? text + ":*" : text;
+    }
+
+    static boolean isShortArn(String text) {
+        return text.startsWith("arn:")
+                && !text.contains("${")
+                && !text.endsWith("*")
+                && text.split(":", -1).length < 6;
     }
 
     /**

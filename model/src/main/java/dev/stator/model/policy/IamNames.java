@@ -19,13 +19,20 @@ public final class IamNames {
                 && AwsNames.NOT_OF_TABLES.stream().noneMatch(action::equalsIgnoreCase);
     }
 
+    /** Returns the second part of the region's ARNs. */
+    public static String partitionOf(String region) {
+        return region.startsWith("cn-")
+                ? "aws-cn"
+                : region.startsWith("us-gov-") ? "aws-us-gov" : "aws";
+    }
+
     /** Returns the judged service that a prefix was meant to be, unless it is one of AWS's. */
     static Optional<String> serviceMeantBy(String prefix) {
         String word = prefix.toLowerCase(Locale.ROOT);
         if (SERVICES.contains(word) || AwsNames.SIMILAR_SERVICES.contains(word)) {
             return Optional.empty();
         }
-        return word.startsWith("dynamo") || word.equals("ddb")
+        return word.contains("dynamo") || word.equals("ddb") || word.equals("streams")
                 ? Optional.of("dynamodb")
                 : Misspelling.meant(word.strip(), SERVICES);
     }

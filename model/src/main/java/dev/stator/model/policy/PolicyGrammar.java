@@ -70,8 +70,10 @@ final class PolicyGrammar {
             int warned = warnings.size();
             Map<?, ?> ofStatement = object("A statement", each);
             Statement statement = statement(ofStatement, ++number);
-            while (warnings.size() > warned && isOfOtherServices(ofStatement)) {
-                warnings.removeLast();
+            if (warnings.size() > warned && isOfOtherServices(ofStatement)) {
+                while (warnings.size() > warned) {
+                    warnings.removeLast();
+                }
             }
             if (flaw == null) {
                 statements.add(statement);
@@ -244,6 +246,9 @@ final class PolicyGrammar {
             Object operand = Condition.operand(operator, text, variables(), isOfDeny);
             if (operand != null) {
                 operands.add(operand);
+            }
+            if (operator.type() == Operator.Type.ARN && Condition.isShortArn(text)) {
+                operands.add(Template.of(text, Syntax.ARN, null)); // A tag may be just as short.
             }
         }
         return new Condition(operator, key(key), List.copyOf(operands));

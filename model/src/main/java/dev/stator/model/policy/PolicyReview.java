@@ -1,9 +1,9 @@
 package dev.stator.model.policy;
 
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The statements of a valid policy that cannot mean what they say.
@@ -24,7 +24,15 @@ public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
      * @param names ARNs of users and roles, as they are written
      * @param exempts whether the Deny holds for all but them
      */
-    public record Denied(String place, List<String> names, boolean exempts) {}
+    public record Denied(String place, List<String> names, boolean exempts, boolean ignoresCase) {}
+
+    /** The users and roles of the credentials. */
+    public interface Known {
+        /**
+         * Tells whether a user, a role or a session of a role has that ARN, or a user that name.
+         */
+        boolean has(String name, boolean ignoresCase);
+    }
 
     /**
      * @param document one that {@link Policy#of} has accepted
@@ -33,28 +41,30 @@ public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
         return new Reviewer(scope).review(document);
     }
 
-    /**
-     * Returns all mistakes.
-     *
-     * @param isKnown tells whether a user, a role or a session of a role has that ARN, or a user
-     *     that name
-     */
-    public List<Mistake> among(Predicate<String> isKnown) {
-        List<Mistake> all = new ArrayList<>(mistakes);
-        for (Denied deny : denied) {
-            if (!deny.exempts() || deny.names().stream().noneMatch(isKnown)) {
-                deny.names().stream()
-                        .filter(isKnown.negate())
-                        .forEach(name ->
-                                all.add(
-                                        new Mistake(
-                                                deny.place(),
-                                                "the Deny names %s, and the credentials have no such user or role"
-                                                        .formatted(name),
-                                                !deny.exempts(),
-                                                name)));
-            }
+    /** Returns the mistakes, up to a bound. */
+    public List<Mistake> among(Known known) {
+        Stream<Mistake> unknown =
+                denied.stream()
+                        .flatMap(deny -> mistakesOf(deny, known))
+                        .distinct()
+                        .sorted(Comparator.comparing(Mistake::widens).reversed())
+                        .limit(Reviewer.MISTAKES_MAX);
+        return Stream.concat(mistakes.stream(), unknown).toList();
+    }
+
+    private static Stream<Mistake> mistakesOf(Denied deny, Known known) {
+        List<String> unknown =
+                deny.names().stream().filter(name -> !known.has(name, deny.ignoresCase())).toList();
+        if (deny.exempts() && unknown.size() < deny.names().size()) {
+            return Stream.empty();
         }
-        return all;
+        return unknown.stream()
+                .map(name ->
+                        new Mistake(
+                                deny.place(),
+                                "it names %s, and the credentials have no such user or role"
+                                        .formatted(name),
+                                !deny.exempts(),
+                                name));
     }
 }

@@ -23,32 +23,19 @@ import org.jspecify.annotations.Nullable;
  * widens rights in a Deny, and in an Allow where it is negated.
  */
 final class Reviewer {
+    static final int MISTAKES_MAX = 50;
+
     /** Each costs a search for what was meant. */
-    private static final int MISTAKES_MAX = 50;
+    private static final int ADVICES_MAX = 5;
 
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\s*([^},]*?)\\s*(,[^}]*)?}");
     private static final Pattern IDENTITY =
-            Pattern.compile("arn:[a-z-]+:(iam|sts)::\\d{12}:(?!root$)[^*?$]+");
-    private static final AccessRequest ANY =
-            new AccessRequest(Principal.user("", "", false), "", "", (_, _) -> null);
+            Pattern.compile("arn:([a-z-]+|\\*):(iam|sts)::(\\d{12}|\\*):(?!root$)[^*?$]+");
 
-    private static final Map<ConditionKey, List<String>> CHOICES =
-            Map.of(
-                    ConditionKey.SELECT,
-                            List.of(
-                                    "ALL_ATTRIBUTES",
-                                    "ALL_PROJECTED_ATTRIBUTES",
-                                    "SPECIFIC_ATTRIBUTES",
-                                    "COUNT"),
-                    ConditionKey.RETURN_VALUES,
-                            List.of("NONE", "ALL_OLD", "UPDATED_OLD", "ALL_NEW", "UPDATED_NEW"),
-                    ConditionKey.RETURN_CONSUMED_CAPACITY, List.of("INDEXES", "TOTAL", "NONE"),
-                    ConditionKey.ENCLOSING_OPERATION,
-                            List.of(
-                                    "TransactWriteItems",
-                                    "TransactGetItems",
-                                    "ExecuteTransaction",
-                                    "BatchExecuteStatement"));
+    private static final Pattern USERNAME = Pattern.compile("[\\w+=,.@-]+");
+
+    /** AWS's templates allow these beside the actions that they need. */
+    private static final Pattern OF_SQS_BATCH =
+            Pattern.compile("(?i)sqs:(SendMessage|DeleteMessage|ChangeMessageVisibility)Batch");
 
     private final List<String> actions;
     private final ArnReview arns;
@@ -86,11 +73,29 @@ final class Reviewer {
     }
 
     private void statement(Map<?, ?> statement) {
+        if (isDeny && texts(statement.get("Action")).anyMatch(it -> it.startsWith("sts:"))) {
+            Object roles = statement.get("Resource");
+            deny(
+                    texts(roles).filter(IDENTITY.asMatchPredicate()),
+                    list(roles).size(),
+                    false,
+                    false);
+        }
         statement.forEach((member, value) -> {
             boolean isNegated = String.valueOf(member).startsWith("Not");
             switch (String.valueOf(member)) {
                 case "Action", "NotAction" ->
-                        texts(value).forEach(it -> note(action(it), isNegated, it));
+                        texts(value)
+                                .forEach(it ->
+                                        note(
+                                                action(it)
+                                                        .filter(_ ->
+                                                                isDeny != isNegated
+                                                                        || !OF_SQS_BATCH
+                                                                                .matcher(it)
+                                                                                .matches()),
+                                                isNegated,
+                                                it));
                 case "Resource", "NotResource" ->
                         texts(value)
                                 .forEach(it ->
@@ -103,7 +108,8 @@ final class Reviewer {
                         deny(
                                 texts(byType.get("AWS")).filter(IDENTITY.asMatchPredicate()),
                                 texts(byType.get("AWS")).count(),
-                                isNegated);
+                                isNegated,
+                                false);
                     }
                 }
                 case "Condition" ->
@@ -139,18 +145,23 @@ final class Reviewer {
         }
     }
 
-    /** A Deny that exempts a pattern too may well exempt somebody. */
-    private void deny(Stream<String> literal, long written, boolean exempts) {
+    /**
+     * An Allow for all but some denies these. A Deny that exempts a pattern too may well exempt
+     * somebody.
+     */
+    private void deny(
+            Stream<String> literal, long written, boolean isNegated, boolean ignoresCase) {
         List<String> names = literal.toList();
-        if (isDeny && !names.isEmpty() && (!exempts || names.size() == written)) {
-            denied.add(new Denied(place, names, exempts));
+        boolean exempts = isDeny && isNegated;
+        if ((isDeny || isNegated) && !names.isEmpty() && (!exempts || names.size() == written)) {
+            denied.add(new Denied(place, names, exempts, ignoresCase));
         }
     }
 
     private Optional<String> action(String text) {
         String service = text.substring(0, Math.max(0, text.indexOf(':'))).toLowerCase(Locale.ROOT);
         if (!IamNames.SERVICES.contains(service)) {
-            return hasWildcard(service)
+            return ArnReview.isPattern(service)
                     ? Optional.empty()
                     : IamNames.serviceMeantBy(service)
                             .map(meant ->
@@ -158,7 +169,7 @@ final class Reviewer {
                                             .formatted(text, meant));
         }
         Template pattern = Template.of(text, Syntax.ACTION, null);
-        if (actions.stream().anyMatch(it -> pattern.matches(it, ANY))) {
+        if (actions.stream().anyMatch(pattern::matchesLiterally)) {
             return Optional.empty();
         }
         String advice =
@@ -170,16 +181,12 @@ final class Reviewer {
         return Optional.of(
                 "'"
                         + text
-                        + (hasWildcard(text) ? "' matches no action" : "' is no action")
+                        + (ArnReview.isPattern(text) ? "' matches no action" : "' is no action")
                         + advice);
     }
 
-    private static boolean hasWildcard(String text) {
-        return text.contains("*") || text.contains("?");
-    }
-
     private String meant(String typed, Collection<String> known) {
-        return mistakes.size() >= MISTAKES_MAX
+        return mistakes.size() >= ADVICES_MAX
                 ? ""
                 : Misspelling.meant(typed.strip(), known)
                         .map(it -> "; did you mean " + it + "?")
@@ -206,66 +213,47 @@ final class Reviewer {
             return;
         }
         ConditionKey key = ContextKey.of(written).known();
+        List<String> possible = new ArrayList<>();
         for (Object value : list(values)) {
-            String text = value.toString();
-            note(
-                    Condition.operand(operator, text, null, isDeny) == null
-                            ? Optional.of(
-                                    "'%s' is no value for %s".formatted(text, operator.name()))
-                            : variablesOf(text)
-                                    .or(() ->
-                                            key == null
-                                                    ? Optional.empty()
-                                                    : value(operator, key, text)),
+            Optional<String> wrong = value(operator, key, value.toString());
+            note(wrong, operator.isNegated(), value);
+            if (wrong.isEmpty() && value instanceof String text) {
+                possible.add(text);
+            }
+        }
+        if ((key == ConditionKey.PRINCIPAL_ARN || key == ConditionKey.USERNAME)
+                && operator.type() != Operator.Type.NULL) {
+            Pattern name = key == ConditionKey.USERNAME ? USERNAME : IDENTITY;
+            deny(
+                    possible.stream().filter(name.asMatchPredicate()),
+                    list(values).size(),
                     operator.isNegated(),
-                    value);
-        }
-        if (key == ConditionKey.PRINCIPAL_ARN) {
-            deny(
-                    texts(values).filter(IDENTITY.asMatchPredicate()),
-                    list(values).size(),
-                    operator.isNegated());
-        } else if (key == ConditionKey.USERNAME && isExact(operator)) {
-            deny(
-                    texts(values).filter(it -> it.matches("[\\w+=,.@-]+")),
-                    list(values).size(),
-                    operator.isNegated());
+                    operator.type() == Operator.Type.STRING_IGNORING_CASE);
         }
     }
 
-    private static boolean isExact(Operator operator) {
-        return operator.type() == Operator.Type.STRING
-                || operator.type() == Operator.Type.STRING_LIKE;
-    }
-
-    private Optional<String> value(Operator operator, ConditionKey key, String text) {
-        if (!isExact(operator) || hasWildcard(text) || text.contains("${")) {
-            return Optional.empty();
+    private Optional<String> value(Operator operator, @Nullable ConditionKey key, String text) {
+        Object operand = Condition.operand(operator, text, null, isDeny);
+        if (operand == null) {
+            return Optional.of("'%s' is no value for %s".formatted(text, operator.name()));
         }
-        List<String> choices = CHOICES.get(key);
-        if (choices != null && !choices.contains(text)) {
-            return Optional.of(
-                    "'%s' is no value of %s%s"
-                            .formatted(text, key.iamName(), meant(text, choices)));
+        if (key == null || text.contains("${")) {
+            return variablesOf(text);
         }
-        return switch (key) {
-            case REQUESTED_REGION -> arns.faultOfRegion(text);
-            case SOURCE_IP ->
-                    Optional.of("'%s' needs the operator IpAddress".formatted(text))
-                            .filter(_ -> text.contains("/"));
-            default -> Optional.empty();
-        };
+        return new ValueReview(arns)
+                .faultOf(operator, key, text, operand)
+                .map(fault -> fault + meant(text, ValueReview.choicesOf(key)));
     }
 
     private Optional<String> variablesOf(String text) {
-        for (Matcher variable = VARIABLE.matcher(text); variable.find(); ) {
+        for (Matcher variable = ArnReview.VARIABLE.matcher(text); variable.find(); ) {
             if (!hasVariables) {
                 return Optional.of(
                         "'%s' is plain text without \"Version\": \"%s\""
                                 .formatted(variable.group(), PolicyGrammar.VERSION_WITH_VARIABLES));
             }
-            Optional<String> fault =
-                    variable.group(1).matches("[*?$]") ? Optional.empty() : key(variable.group(1));
+            String name = variable.group(1).split(",", 2)[0].strip();
+            Optional<String> fault = name.matches("[*?$]") ? Optional.empty() : key(name);
             if (fault.isPresent()) {
                 return fault.map(it -> it + " The variable has no value");
             }

@@ -100,6 +100,11 @@ record Template(List<Object> parts, Syntax syntax, boolean hasVariables) {
         return keys;
     }
 
+    /** For a template without variables. */
+    boolean matchesLiterally(String text) {
+        return matches(parts, text, false, (_, _) -> null);
+    }
+
     boolean matches(String text, AccessRequest request) {
         List<Object> filled = filled(request);
         return filled != null && matches(filled, text, false, request.context());

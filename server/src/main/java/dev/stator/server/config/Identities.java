@@ -2,6 +2,7 @@ package dev.stator.server.config;
 
 import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyReview;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.json.PolicyReader;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -73,11 +74,11 @@ public record Identities(
      * Returns the test whether somebody has an ARN, or a user a name. Without keys, everybody may
      * call.
      */
-    public Predicate<String> names() {
+    public PolicyReview.Known names() {
         return namesOf(keys, roles);
     }
 
-    static Predicate<String> namesOf(List<Credential> keys, Roles roles) {
+    static PolicyReview.Known namesOf(List<Credential> keys, Roles roles) {
         Set<String> known = new HashSet<>();
         for (String role : roles.byArn().keySet()) {
             known.add(role);
@@ -87,9 +88,15 @@ public record Identities(
             known.add(key.principal().arn());
             known.add(key.principal().name());
         }
-        return name ->
+        List.copyOf(known).forEach(arn -> known.add(arn.replaceFirst("::\\d{12}:", "::*:")));
+        Set<String> inAnyCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        inAnyCase.addAll(known);
+        return (name, ignoresCase) ->
                 keys.isEmpty()
-                        || known.contains(name.replaceFirst("(:assumed-role/[^/]+)/.*", "$1"));
+                        || (ignoresCase ? inAnyCase : known)
+                                .contains(
+                                        name.replaceFirst("^arn:\\*:", "arn:aws:")
+                                                .replaceFirst("(:assumed-role/[^/]+)/.*", "$1"));
     }
 
     /** Returns the different users that an access key ID or an ARN stands for. */
@@ -106,11 +113,12 @@ public record Identities(
      * here.
      */
     public List<String> warningsOf(Policy policy) {
+        PolicyReview.Known known = names();
         Stream<String> unknown =
                 policy.principals()
                         .distinct()
                         .filter(arn -> !arn.equals("*") && !arn.endsWith(":root"))
-                        .filter(names().negate())
+                        .filter(arn -> !known.has(arn, false))
                         .map(arn -> "The credentials have no principal " + arn);
         return Stream.concat(policy.warnings().stream(), unknown).toList();
     }

@@ -2,6 +2,7 @@ package dev.stator.server.config;
 
 import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyReview;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.json.PolicyReader;
 import dev.stator.server.json.ReviewedPolicy;
@@ -23,7 +24,6 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,8 +86,8 @@ final class PrincipalReader {
     }
 
     /** See {@link ReviewedPolicy#mistakes}. */
-    List<Mistake> mistakes(Predicate<String> isKnown) {
-        return reviewed.stream().flatMap(it -> it.mistakes(isKnown).stream()).toList();
+    List<Mistake> mistakes(PolicyReview.Known known) {
+        return reviewed.stream().flatMap(it -> it.mistakes(known).stream()).toList();
     }
 
     List<String> warnings() {

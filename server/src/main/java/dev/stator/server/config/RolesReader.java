@@ -171,7 +171,6 @@ final class RolesReader {
                         ROLE_ISSUER.in(entry),
                         SUBJECTS.in(entry),
                         Set.copyOf(SESSION_TAGS.in(entry)),
-                        // Beside users, the tags may be meant for those alone.
                         MAX_DURATION.in(entry),
                         REVOKE_BEFORE.in(entry));
         if (!role.subjects().isEmpty() && !issuers.contains(role.issuer())) {

@@ -45,11 +45,13 @@ final class StoredPolicies implements Authorizer.Review {
     private final SequencedMap<DescribeAccess, List<Mistake>> mistakes = new LinkedHashMap<>();
 
     private Identities judgedWith;
+    private PolicyReview.Known known;
     private int openQuestions;
 
     StoredPolicies(Supplier<Identities> identities) {
         this.identities = identities;
         judgedWith = identities.get();
+        known = judgedWith.names();
     }
 
     @Override
@@ -83,6 +85,7 @@ final class StoredPolicies implements Authorizer.Review {
         Identities now = identities.get();
         if (now != judgedWith) {
             judgedWith = now;
+            known = now.names();
             reviews.forEach((resource, review) -> {
                 if (!judged(resource, review).isEmpty()) {
                     met(resource);
@@ -101,23 +104,31 @@ final class StoredPolicies implements Authorizer.Review {
     }
 
     private List<Mistake> judged(DescribeAccess resource, PolicyReview review) {
-        return review.among(judgedWith.names()).stream()
-                .map(it -> it.in(Authorizer.nameOf(resource)))
-                .toList();
+        return review.among(known).stream().map(it -> it.in(Authorizer.nameOf(resource))).toList();
     }
 
-    private synchronized void take(DescribeAccess resource, AdminResponse answer) {
-        openQuestions--;
-        if (!(answer instanceof AdminResponse.Access access)) {
-            met(resource);
-            return;
+    /** Requests wait for the lock, so the review is made outside it. */
+    private void take(DescribeAccess resource, AdminResponse answer) {
+        if (answer instanceof AdminResponse.Access access) {
+            keep(
+                    resource,
+                    access.policy()
+                            .flatMap(this::review)
+                            .filter(it -> !it.mistakes().isEmpty() || !it.denied().isEmpty()));
+        } else {
+            askAgain(resource);
         }
+    }
+
+    private synchronized void askAgain(DescribeAccess resource) {
+        openQuestions--;
+        met(resource);
+    }
+
+    private synchronized void keep(DescribeAccess resource, Optional<PolicyReview> review) {
+        openQuestions--;
         reviews.remove(resource);
         mistakes.remove(resource);
-        Optional<PolicyReview> review =
-                access.policy()
-                        .flatMap(this::review)
-                        .filter(it -> !it.mistakes().isEmpty() || !it.denied().isEmpty());
         if (review.isEmpty()) {
             return;
         }
@@ -137,7 +148,10 @@ final class StoredPolicies implements Authorizer.Review {
         try {
             return Optional.of(
                     PolicyReader.review(
-                                    "", Policy.Kind.RESOURCE, json, judgedWith.rules().regions())
+                                    "",
+                                    Policy.Kind.RESOURCE,
+                                    json,
+                                    identities.get().rules().regions())
                             .review());
         } catch (IllegalArgumentException _) {
             return Optional.empty();

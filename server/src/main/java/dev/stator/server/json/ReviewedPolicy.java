@@ -7,7 +7,6 @@ import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.PolicyReview;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,7 +33,7 @@ public record ReviewedPolicy(Policy policy, PolicyReview review, Function<Object
     }
 
     /** See {@link PolicyReview#among}. */
-    public List<Mistake> mistakes(Predicate<String> isKnown) {
-        return review.among(isKnown).stream().map(it -> it.in(places.apply(it.value()))).toList();
+    public List<Mistake> mistakes(PolicyReview.Known known) {
+        return review.among(known).stream().map(it -> it.in(places.apply(it.value()))).toList();
     }
 }

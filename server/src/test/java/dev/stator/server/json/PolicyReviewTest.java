@@ -7,8 +7,10 @@ import dev.stator.model.policy.ConditionKey;
 import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +37,9 @@ class PolicyReviewTest {
                         Policy.Kind.RESOURCE,
                         json.replace('\'', '"'),
                         List.of("us-east-1"))
-                .mistakes(Set.of(ANN, "ann")::contains);
+                .mistakes((name, ignoresCase) ->
+                        Set.of(ANN, "ann")
+                                .contains(ignoresCase ? name.toLowerCase(Locale.ROOT) : name));
     }
 
     @ParameterizedTest
@@ -72,6 +76,19 @@ class PolicyReviewTest {
                     'Condition':{'DateGreaterThan':{'aws:CurrentTime':'2020-06-30 23:59:59Z'}} | true | no value for DateGreaterThan
                     'Condition':{'NotIpAddress':{'aws:SourceIp':'10.0.0/8'}} | false | no value for NotIpAddress
                     'Condition':{'Bool':{'aws:SecureTransport':'no'}} | true | no value for Bool
+                    'Action':'streams:GetRecords' | true | did you mean dynamodb?
+                    'Resource':'arn:aws:dynamodb:us-east-11:*:table/*' | true | did you mean us-east-1?
+                    'Resource':'arn:aws:lambda:us-esat-*:*:function:f' | true | did you mean us-east-1?
+                    'Resource':'arn:aws:dynamodb:*:table/orders' | true | lacks a region or an account
+                    'Resource':'arn:aws-cn:dynamodb:us-east-1:*:table/*' | true | its partition is not aws
+                    'Condition':{'StringEquals':{'aws:SecureTransport':'False'}} | true | did you mean false?
+                    'Condition':{'StringLike':{'dynamodb:Select':'ALL_ATRIB*'}} | true | is no value of
+                    'Condition':{'StringEquals':{'aws:username':'an*'}} | true | only StringLike
+                    'Condition':{'StringEquals':{'aws:PrincipalAccount':'12345678901'}} | true | twelve digits
+                    'Condition':{'ArnLike':{'aws:PrincipalArn':'arn:aws:sts::*:assumed-role/app/*'}} | true | also for a session
+                    'Condition':{'ArnEquals':{'aws:PrincipalArn':'ann'}} | true | user/NAME
+                    'Condition':{'DateGreaterThan':{'aws:CurrentTime':1593561599000}} | true | counts seconds
+                    'Condition':{'NumericLessThan':{'aws:CurrentTime':1593561599}} | true | operator for dates
                     """)
     void aSlipIsFoundWithItsLineAndItsEffect(String members, boolean widensDeny, String said) {
         assertThat(mistakes("Deny", members))
@@ -94,13 +111,29 @@ class PolicyReviewTest {
                     'Principal':{'AWS':['ANN','BOB']} | true
                     'NotPrincipal':{'AWS':'BOB'} | false
                     'Condition':{'ArnEquals':{'aws:PrincipalArn':'BOB'}} | true
+                    'Condition':{'ArnLike':{'aws:PrincipalArn':'arn:aws:iam::*:user/bob'}} | true
+                    'Condition':{'StringEqualsIgnoreCase':{'aws:username':['ANn','bob']}} | true
                     'Condition':{'StringNotEquals':{'aws:username':'bob'}} | false
                     """)
     void aDenyMustNameKnownUsers(String members, boolean widens) {
         assertThat(mistakes("Deny", members))
                 .singleElement()
                 .matches(it -> it.widens() == widens && it.what().contains("bob"));
-        assertThat(mistakes("Allow", members)).isEmpty();
+        // An Allow for all but Bob is meant to deny him.
+        assertThat(mistakes("Allow", members)).hasSize(widens ? 0 : 1).allMatch(Mistake::widens);
+    }
+
+    @Test
+    void aBatchOfSqsIsNoActionButAwsAllowsIt() {
+        assertThat(mistakes("Allow", "'Action':'sqs:DeleteMessageBatch'")).isEmpty();
+        assertThat(mistakes("Deny", "'Action':'sqs:DeleteMessageBatch'")).hasSize(1);
+    }
+
+    @Test
+    @Timeout(10)
+    void anOpenVariableCostsLittle() {
+        assertThat(mistakes("Deny", "'Resource':'arn:aws:s3:::${" + " ".repeat(15_000) + "x'"))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -112,6 +145,8 @@ class PolicyReviewTest {
                 "'Resource':['arn:aws:dynamodb:*','arn:*:dynamodb:us-east-2:*:*','arn:aws:dynamodb::123456789012:global-table/t','arn:aws:s3:::b/a b']",
                 "'Condition':{'StringEquals':{'aws:SourceVpce':'v','kms:ViaService':'k','oidc.example.com/id/1:sub':'s','AWS:principaltag/a':'${*}'}}",
                 "'NotPrincipal':{'AWS':['ANN','BOB']}",
+                "'Condition':{'ArnLike':{'aws:PrincipalArn':['*','arn:aws:iam::*:role/a-*','arn:aws:iam::123456789012','arn:aws:iam::123456789012:root']}}",
+                "'Condition':{'StringLike':{'aws:RequestedRegion':['us-*','us-east-*','us-west*'],'dynamodb:Select':'ALL_*'},'Null':{'aws:username':true}}",
                 "'Principal':{'AWS':['ANN','123456789012']}"
             })
     void whatMayBeMeantIsNoMistake(String members) {

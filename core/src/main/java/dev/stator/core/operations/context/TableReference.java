@@ -3,6 +3,7 @@ package dev.stator.core.operations.context;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.IamNames;
 import dev.stator.model.table.TableName;
 import java.util.Optional;
 
@@ -83,13 +84,7 @@ public record TableReference(String given, String region, String accountId, Stri
 
     /** What precedes the region in an ARN. */
     static String arnPrefix(String service, String region) {
-        String partition = "aws";
-        if (region.startsWith("cn-")) {
-            partition = "aws-cn";
-        } else if (region.startsWith("us-gov-")) {
-            partition = "aws-us-gov";
-        }
-        return ARN + partition + ":" + service + ":";
+        return ARN + IamNames.partitionOf(region) + ":" + service + ":";
     }
 
     /**
