@@ -31,8 +31,6 @@ import java.util.stream.Stream;
  * sk <= 5}, are none; BETWEEN is one.
  */
 final class KeyBranches {
-    /** Reads that a statement may come to. */
-    private static final int READS_MAX = 50;
 
     private final KeyAttributes key;
     private final KeyAttribute partitionKey;
@@ -155,7 +153,7 @@ final class KeyBranches {
      */
     List<KeyBranch> reads() {
         refuseOverlap();
-        if (whole.count() > READS_MAX) {
+        if (whole.count() > ReadPlan.READS_MAX) {
             throw ApiException.validation("Too many decomposed read operations for a given query.");
         }
         return whole.listed().stream().map(this::branch).toList();

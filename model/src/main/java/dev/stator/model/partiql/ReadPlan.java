@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * of each read, so that the plan need not be exact, but for reading nothing twice.
  */
 public final class ReadPlan {
+    /** Reads that a statement may come to. */
+    public static final int READS_MAX = 50;
+
     private final List<Read> reads;
     private final List<KeyBranch> branches;
     private final boolean forward;

@@ -140,6 +140,9 @@ final class SelectStatement {
         checkStart(start);
         context.takeDenials(denials -> {
             ReadPlan allowed = plan.withholding(StatementAccess.byPartition(denials));
+            if (!denials.isEmpty() && start.read() >= allowed.reads().size()) {
+                throw new ApiException(denials.getFirst().error());
+            }
             new Reading(page, allowed.reads(), then).read(start);
         });
     }

@@ -103,7 +103,8 @@ record StatementAccess(
     @Override
     public List<StatementAccess> parts(@Nullable TableDescriptor table) {
         List<Item> keys = items(table);
-        if (keys.size() > 1) {
+        // A statement with more keys is refused, whoever sends it.
+        if (keys.size() > 1 && keys.size() <= ReadPlan.READS_MAX) {
             return keys.stream()
                     .map(key ->
                             new StatementAccess(
