@@ -46,6 +46,8 @@ record Binding(IamAction action, IamResource resource, RequestKeys keys) {
     boolean isDescribedBy(TableDescriptor found) {
         Optional<String> label = streamLabel();
         TableSettings.Stream stream = found.settings().stream();
-        return label.isEmpty() || (stream != null && stream.label().equals(label.get()));
+        // Until a restored stream begins, only the control plane has its policy.
+        return label.isEmpty()
+                || (stream != null && stream.label().equals(label.get()) && !found.isRestoring());
     }
 }

@@ -41,6 +41,7 @@ final class DumpedPolicies {
     private final AttributeValue.M table;
     private final @Nullable AttributeValue stream;
     private final TransferProgress progress;
+    private boolean isReserved;
 
     DumpedPolicies(String name, AttributeValue.M table, TransferProgress progress) {
         this.name = name;
@@ -68,14 +69,22 @@ final class DumpedPolicies {
         if (!needsLock()) {
             return;
         }
-        String present = present(tableArn, client);
-        if (present.isEmpty() || present.contains(LOCK_ID)) {
+        if (!isOwn(present(tableArn, client))) {
             AttributesBuilder request = about(tableArn);
             request.put("Policy", new AttributeValue.S(LOCK));
             request.put("OnlyForCaller", new AttributeValue.Bool(true));
             send("PutResourcePolicy", request, client);
-            progress.note("the table is closed to other keys until it has its policies");
+            isReserved = true;
+            // A node of an earlier release ignores the member.
+            progress.note(
+                    present(tableArn, client).contains("aws:PrincipalArn")
+                            ? "the table is closed to other keys until it has its policies"
+                            : "the table is closed to readers until it has its policies, but other keys can write to it");
         }
+    }
+
+    private static boolean isOwn(String policy) {
+        return !policy.isEmpty() && !policy.contains(LOCK_ID);
     }
 
     /** Returns the table's policy; empty if it has none. */
@@ -129,7 +138,7 @@ final class DumpedPolicies {
     void open(String tableArn, PatientClient client)
             throws TransferException, InterruptedException {
         try {
-            if (needsLock() && !present(tableArn, client).contains(LOCK_ID)) {
+            if (needsLock() && !isReserved && isOwn(present(tableArn, client))) {
                 return;
             }
             if (Documents.member(table, POLICY) != null) {

@@ -173,14 +173,8 @@ final class DumpedTable {
                     .forEach(index -> indexes.add(stepOfIndex(kind, index)));
         }
         steps.addAll(indexes);
-        for (String member :
-                List.of("OnDemandThroughput", "StreamSpecification", "DeletionProtectionEnabled")) {
-            Check isDone =
-                    table ->
-                            table.member(member)
-                                    .document()
-                                    .equals(Documents.member(wanted, member));
-            steps.add(new Step(member, "UpdateTable", members(member), isDone));
+        for (String member : List.of("OnDemandThroughput", "DeletionProtectionEnabled")) {
+            steps.add(shown(member));
         }
         if (hasOverlongKey()) {
             steps.add(repeatable(SSE, "UpdateTable"));
@@ -191,6 +185,7 @@ final class DumpedTable {
         tagging.put("Tags", new AttributeValue.L(Documents.elements(wanted, "Tags")));
         tagging.put("ResourceArn", new AttributeValue.S(arn));
         steps.add(new Step("Tags", "TagResource", tagging, _ -> false));
+        steps.add(shown("StreamSpecification")); // Its policy follows at once.
         steps.removeIf(step ->
                 !indexes.contains(step) && Documents.member(wanted, step.setting()) == null);
         return steps;
@@ -210,6 +205,14 @@ final class DumpedTable {
                 "UpdateTable",
                 request,
                 table -> table.member(kind).texts("/IndexName").contains(indexName));
+    }
+
+    private Step shown(String member) {
+        return new Step(
+                member,
+                "UpdateTable",
+                members(member),
+                table -> table.member(member).document().equals(Documents.member(wanted, member)));
     }
 
     private Step repeatable(String member, String operation) {

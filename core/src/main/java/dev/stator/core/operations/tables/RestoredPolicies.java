@@ -1,5 +1,6 @@
 package dev.stator.core.operations.tables;
 
+import dev.stator.model.policy.IamNames;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -12,8 +13,13 @@ import java.util.regex.Pattern;
 public final class RestoredPolicies {
     private static final Pattern DENY = Pattern.compile("(?i)\"Effect\"\\s*:\\s*\"Deny\"");
     private static final Pattern ARN = Pattern.compile("\"arn:[^\"]*+");
+    private static final String TEXT = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+    private static final Pattern TOKEN = Pattern.compile(TEXT + "|[{}]");
+    private static final Pattern RESOURCES =
+            Pattern.compile(
+                    "\"Resource\"\\s*:\\s*(?:\\[(?:\\s*" + TEXT + "\\s*,?)*+|" + TEXT + ")");
     private static final Pattern REGION =
-            Pattern.compile("(?<head>\"arn:[^:\"]*:dynamodb:)(?<region>[a-z0-9-]+)(?=:)");
+            Pattern.compile("(?<=\")arn:[^:\"]*+:dynamodb:(?<region>[a-z0-9*?-]++)(?=:)");
     private static final Pattern LABEL = Pattern.compile("(?<=/stream/).+");
 
     /**
@@ -82,10 +88,40 @@ public final class RestoredPolicies {
         return reaches[label.length()];
     }
 
-    /** A policy that names this region was written for it, and its other regions are meant. */
+    /** Changes the statements, which are the objects directly inside the document. */
     private static String inRegion(String document, String region) {
-        return REGION.matcher(document).results().anyMatch(it -> it.group("region").equals(region))
-                ? document
-                : REGION.matcher(document).replaceAll("${head}" + Matcher.quoteReplacement(region));
+        StringBuilder moved = new StringBuilder();
+        int depth = 0;
+        int copied = 0;
+        for (Matcher token = TOKEN.matcher(document); token.find(); ) {
+            if (token.group().equals("{") && ++depth == 2) {
+                moved.append(document, copied, token.start());
+                copied = token.start();
+            } else if (token.group().equals("}") && depth-- == 2) {
+                String statement = document.substring(copied, token.end());
+                moved.append(
+                        denies(statement)
+                                ? RESOURCES
+                                        .matcher(statement)
+                                        .replaceFirst(arns ->
+                                                Matcher.quoteReplacement(
+                                                        resourcesIn(arns.group(), region)))
+                                : statement);
+                copied = token.end();
+            }
+        }
+        return moved.append(document, copied, document.length()).toString();
+    }
+
+    /** A Deny that holds in this region was written for it, and its other regions are meant. */
+    private static String resourcesIn(String arns, String region) {
+        return REGION.matcher(arns).results().anyMatch(it -> matches(it.group("region"), region))
+                ? arns
+                : REGION.matcher(arns)
+                        .replaceAll(
+                                "arn:"
+                                        + IamNames.partitionOf(region)
+                                        + ":dynamodb:"
+                                        + Matcher.quoteReplacement(region));
     }
 }

@@ -48,5 +48,26 @@ class RestoredPoliciesTest {
         assertThat(RestoredPolicies.moved(ofEast, OLD, NEW, Optional.empty())).isEqualTo(ofEast);
         assertThat(RestoredPolicies.moved(ofBoth, OLD, NEW, west)).isEqualTo(ofBoth);
         assertThat(RestoredPolicies.moved(allowing, OLD, NEW, west)).isEqualTo(allowing);
+        assertThat(RestoredPolicies.moved(policy("Deny", "us-east-*:*:table/t"), OLD, NEW, west))
+                .isEqualTo(policy("Deny", "us-west-2:*:table/t"));
+    }
+
+    @Test
+    void aMoveIntoARegionWidensNothingAndEndsNoDeny() {
+        String document =
+                """
+                {"Statement":[{"Effect":"Allow","Resource":["arn:aws:dynamodb:us-east-1:*:table/t"]},
+                {"Sid":"}","Effect":"Deny","NotResource":"arn:aws:dynamodb:us-east-1:*:table/t"},
+                {"Effect":"Deny","Resource":"arn:aws:dynamodb:us-west-2:*:table/t/index/*"},
+                {"Condition":{"Bool":{"a":true}},"Resource":"arn:aws:dynamodb:%s:*:table/t","Effect":"Deny"}]}\
+                """;
+
+        assertThat(
+                        RestoredPolicies.moved(
+                                document.formatted("us-east-1"),
+                                OLD,
+                                NEW,
+                                Optional.of("us-west-2")))
+                .isEqualTo(document.formatted("us-west-2"));
     }
 }
