@@ -139,6 +139,7 @@ class FeatureExamplesTest {
 
             page.runUpTo("ddb create-table");
             page.runNext(refused);
+            page.runUpTo("stator admin explain");
             page.runNext(1);
             page.runUpTo("assume-role");
             page.awaitNext();

@@ -1,23 +1,15 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.autoadmin.AutoAdmin;
-import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
-import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
-import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.wire.ThrottlingSetting;
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.Setting;
@@ -27,12 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
 public final class ControlRunner implements EventLoop.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(ControlRunner.class);
     private static final long TICK_NANOS = 50_000_000L;
 
     /** Where no table is made, changed or deleted; MemDS is told as often as that. */
@@ -84,7 +73,7 @@ public final class ControlRunner implements EventLoop.Owner {
                                 .withStreams(streamPeriods())
                                 .withRoundTrip(plan.timing().roundTripNanos()),
                         transport::send,
-                        new Host(
+                        new ControlHost(
                                 plan.news(),
                                 plan.throttling(),
                                 usage,
@@ -94,7 +83,6 @@ public final class ControlRunner implements EventLoop.Owner {
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
                                 hasBuckets,
-                                JavaProperty.INCREMENT_MILLIS_MIN.number(),
                                 plan.settings().get(Setting.REGION),
                                 jobs.flatMap(JobRunner::oldArchives),
                                 plan.archive()
@@ -114,81 +102,6 @@ public final class ControlRunner implements EventLoop.Owner {
         loop.execute(() -> {
             throw new IllegalStateException("the worker of jobs has failed", cause);
         });
-    }
-
-    private record Host(
-            ClusterNews news,
-            KnownThrottling throttling,
-            UsageGauge gauge,
-            GroupChanges changes,
-            OwnReplicas replicas,
-            int partitionsMax,
-            int shardsOfEachTable,
-            JobWorker jobWorker,
-            boolean hasBuckets,
-            long incrementMillisMin,
-            Optional<String> region,
-            Optional<OldArchivePort> oldArchives,
-            boolean settlesAtOnce,
-            Optional<ArchivePort> archive)
-            implements AdminHost {
-
-        @Override
-        public NodeUsage usage() {
-            return gauge.look();
-        }
-
-        @Override
-        public void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
-            replicas.describe(request, reply);
-        }
-
-        @Override
-        public void groupChanged(GroupRoute before, GroupRoute after) {
-            changes.changed(before, after);
-        }
-
-        @Override
-        public void keyNamed(TableDescriptor table) {
-            ControlRunner.keyNamed(table);
-        }
-
-        @Override
-        public ThrottlingMode configuredThrottling() {
-            return throttling.configured();
-        }
-
-        @Override
-        public void throttlingKnown(ThrottlingSetting setting) {
-            throttling.take(setting);
-        }
-
-        @Override
-        public void happened(String event) {
-            LOG.info("{}", event);
-        }
-
-        @Override
-        public int offeredLevel() {
-            return news.offeredLevel();
-        }
-
-        @Override
-        public void levelInForce(int level) {
-            news.levelInForce(level);
-        }
-
-        @Override
-        public void nodesKnown(NodeList nodes) {
-            news.nodesKnown(nodes);
-        }
-    }
-
-    private static void keyNamed(TableDescriptor table) {
-        LOG.warn(
-                "table {} of account {} asks for encryption with a KMS key. The setting is stored, but Stator encrypts nothing: use encrypted disks",
-                table.name(),
-                table.accountId());
     }
 
     public void start() {
