@@ -175,12 +175,7 @@ public final class ConfigFile {
 
     /** Returns the name of the first node; empty if the file is one of {@code stator start}. */
     public Optional<String> firstNode() {
-        return Setting.NODES
-                .parser()
-                .ofKey()
-                .read(top, Setting.NODES.key(), Settings.NONE)
-                .flatMap(nodes -> nodes.stream().findFirst())
-                .map(NodeEntry::name);
+        return NodeEntries.firstName(top, Setting.NODES.key());
     }
 
     private void checkRegions(Settings settings) {

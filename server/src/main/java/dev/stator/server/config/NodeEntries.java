@@ -61,6 +61,12 @@ final class NodeEntries {
         return Optional.of(List.copyOf(nodes));
     }
 
+    static Optional<String> firstName(ConfigSection top, String key) {
+        return top.has(key)
+                ? top.sections(key, NODES_MAX).stream().findFirst().map(NAME::in)
+                : Optional.empty();
+    }
+
     private static NodeEntry entry(ConfigSection section, Settings flags) {
         String name = NAME.in(section);
         boolean isSelf = name.equals(flags.get(Setting.NAME));

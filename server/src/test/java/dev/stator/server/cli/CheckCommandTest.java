@@ -71,6 +71,25 @@ class CheckCommandTest {
         return said.toString(UTF_8);
     }
 
+    @Test
+    void theFileOfAClusterIsChecked() throws IOException {
+        write(
+                "stator.yaml",
+                """
+                strict: true
+                credentialsFile: keys.yaml
+                nodes:
+                  - {name: a, zone: a, rpc: "10.0.0.1:7400", http: "10.0.0.1:8000", dataDir: data}
+                  - {name: b, zone: b, rpc: "10.0.0.2:7400", http: "10.0.0.2:8000", dataDir: data}
+                  - {name: c, zone: c, rpc: "10.0.0.3:7400", http: "10.0.0.3:8000", dataDir: data}
+                ...
+                """);
+        assertThat(check()).as(said()).isZero();
+
+        write("tenant.json", TENANT.replace("LeadingKeys", "LeadingKey"));
+        assertThat(check()).as(said()).isOne();
+    }
+
     private ClientAccess start() {
         return ConfigFile.read(config).embedded(Settings.NONE).access();
     }
