@@ -121,6 +121,7 @@ class RecoveredPoliciesTest {
 
         assertThat(load(1, "salaries", ofStream + "," + member(onlyPayroll(TABLES + "other"))))
                 .contains(
+                        "the table is closed to other keys",
                         "the table salaries stays closed to clients",
                         "the Resource of a Deny must match");
         assertThatThrownBy(() -> loader.scan(it -> it.tableName("salaries")))

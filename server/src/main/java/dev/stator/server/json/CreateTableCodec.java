@@ -9,6 +9,7 @@ import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.tables.CreateTableRequest;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ final class CreateTableCodec {
         private @Nullable List<VectorIndex> vectorIndexes;
         private @Nullable List<Tag> tags;
         private @Nullable String resourcePolicy;
+        private boolean isOnlyForCaller;
         private final BillingModeReader billing = new BillingModeReader();
         private final ThroughputReader throughput = new ThroughputReader();
         private final TableOptionsReader options = new TableOptionsReader();
@@ -83,6 +85,7 @@ final class CreateTableCodec {
                                 VectorIndexCodec.indexes(in, "vectorIndexes", ofGlobalIndexes);
                 case "Tags" -> tags = TableOptionsReader.tags(in);
                 case "ResourcePolicy" -> resourcePolicy = in.string();
+                case "OnlyForCaller" -> isOnlyForCaller = in.bool();
                 default -> readSettingOrSkip(member, in);
             }
         }
@@ -121,6 +124,9 @@ final class CreateTableCodec {
             TableOptions knownOptions = options.options(violations);
             violations.throwIfAny();
             options.checkTableClass();
+            if (isOnlyForCaller && resourcePolicy == null) {
+                throw ApiException.validation("OnlyForCaller needs a ResourcePolicy");
+            }
             return new CreateTableRequest(
                     name,
                     Optional.ofNullable(attributeDefinitions),
@@ -133,6 +139,7 @@ final class CreateTableCodec {
                     knownOptions,
                     Optional.ofNullable(tags),
                     Optional.ofNullable(resourcePolicy).map(text -> PolicyReader.read(text, false)),
+                    isOnlyForCaller,
                     otherMembers);
         }
     }

@@ -232,6 +232,7 @@ final class ImportCodec {
                             Optional.empty(), Optional.ofNullable(sse), Optional.empty(), Map.of()),
                     Optional.empty(),
                     Optional.empty(),
+                    false,
                     others);
         }
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. The members RestoredFrom and
- * OnlyForCaller are Stator's own, for {@code stator import --create}.
+ * PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. The member RestoredFrom is
+ * Stator's own, for {@code stator import --create}.
  */
 final class ResourcePolicyCodec {
     private static final StringMember REVISION =
@@ -33,7 +33,6 @@ final class ResourcePolicyCodec {
     private @Nullable String expectedRevisionId;
     private boolean mayRemoveSelfAccess;
     private @Nullable String restoredFrom;
-    private boolean isOnlyForCaller;
 
     private ResourcePolicyCodec() {}
 
@@ -43,16 +42,13 @@ final class ResourcePolicyCodec {
         String text = members.policy == null ? "" : members.policy;
         Optional<RestoredPolicies.Name> from =
                 Optional.ofNullable(members.restoredFrom).map(ResourcePolicyCodec::nameOf);
-        if (from.isPresent() && members.isOnlyForCaller) {
-            throw ApiException.validation("RestoredFrom and OnlyForCaller exclude each other");
-        }
+
         return new PutResourcePolicyRequest(
                 arn,
                 from.isPresent() ? stored(text) : PolicyReader.read(text, arn.contains("/stream/")),
                 Optional.ofNullable(members.expectedRevisionId),
                 members.mayRemoveSelfAccess,
-                from,
-                members.isOnlyForCaller);
+                from);
     }
 
     private static RestoredPolicies.Name nameOf(String text) {
@@ -101,7 +97,7 @@ final class ResourcePolicyCodec {
                 case "ExpectedRevisionId" -> members.expectedRevisionId = in.string();
                 case "ConfirmRemoveSelfResourceAccess" -> members.mayRemoveSelfAccess = in.bool();
                 case "RestoredFrom" -> members.restoredFrom = in.string();
-                case "OnlyForCaller" -> members.isOnlyForCaller = in.bool();
+
                 default -> in.skip();
             }
         }

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * can read in between. The table's own policy may deny the load, so it comes last.
  *
  * <pre>
- * created   with the lock: a policy that denies all but the calls of the load
- * reserved  the lock also denies those calls to every principal but the loader's
+ * created   with the lock: a policy that denies all but the loader's calls
  * loaded    the stream is enabled, and gets its tags and policy before anybody can write
  * open      the table's own policy replaces the lock
  * </pre>
@@ -41,7 +40,6 @@ final class DumpedPolicies {
     private final AttributeValue.M table;
     private final @Nullable AttributeValue stream;
     private final TransferProgress progress;
-    private boolean isReserved;
 
     DumpedPolicies(String name, AttributeValue.M table, TransferProgress progress) {
         this.name = name;
@@ -60,24 +58,17 @@ final class DumpedPolicies {
     void addLock(AttributesBuilder createRequest) {
         if (needsLock()) {
             createRequest.put(POLICY, new AttributeValue.S(LOCK));
+            createRequest.put("OnlyForCaller", new AttributeValue.Bool(true));
         }
     }
 
-    /** Keeps other principals out, unless an earlier run has put the table's own policy. */
-    void reserve(String tableArn, PatientClient client)
+    /** Tells whom the lock keeps out. A node of an earlier release ignores OnlyForCaller. */
+    void reportLock(String tableArn, PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
-        if (!needsLock()) {
-            return;
-        }
-        if (!isOwn(present(tableArn, client))) {
-            AttributesBuilder request = about(tableArn);
-            request.put("Policy", new AttributeValue.S(LOCK));
-            request.put("OnlyForCaller", new AttributeValue.Bool(true));
-            send("PutResourcePolicy", request, client);
-            isReserved = true;
-            // A node of an earlier release ignores the member.
+        String present = needsLock() ? present(tableArn, client) : "";
+        if (present.contains(LOCK_ID)) {
             progress.note(
-                    present(tableArn, client).contains("aws:PrincipalArn")
+                    present.contains("aws:PrincipalArn")
                             ? "the table is closed to other keys until it has its policies"
                             : "the table is closed to readers until it has its policies, but other keys can write to it");
         }
@@ -138,7 +129,7 @@ final class DumpedPolicies {
     void open(String tableArn, PatientClient client)
             throws TransferException, InterruptedException {
         try {
-            if (needsLock() && !isReserved && isOwn(present(tableArn, client))) {
+            if (needsLock() && isOwn(present(tableArn, client))) {
                 return;
             }
             if (Documents.member(table, POLICY) != null) {

@@ -127,7 +127,7 @@ public final class Import {
             Target target = create(dumped, server, state);
             state.forgetLastStep();
             String arn = target.table().arn();
-            dumped.policies().reserve(arn, client);
+            dumped.policies().reportLock(arn, client);
             write(files, server, target, ledger, state);
             state.write(ledger.totals());
             List<String> refused = dumped.complete(client);

@@ -103,7 +103,12 @@ public final class CreateTableOperation {
     private void start() {
         TableDescriptor wanted = wanted();
         Optional<String> policy =
-                request.resourcePolicy().map(given -> ResourcePolicies.checked(given, context));
+                request.resourcePolicy()
+                        .map(given ->
+                                request.isOnlyForCaller()
+                                        ? given.onlyFor(context.principalArn())
+                                        : given)
+                        .map(given -> ResourcePolicies.checked(given, context));
         policy.ifPresentOrElse(
                 document -> context.tryPolicy(document, true, _ -> create(wanted, policy)),
                 () -> create(wanted, policy));

@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param tableName a name or an ARN
  * @param otherMembers members of the API that were given and that have no shape here, by name, in
  *     the order given; the operation refuses what it cannot do
+ * @param isOnlyForCaller whether the policy also denies all to every other principal. This member
+ *     is Stator's own
  */
 public record CreateTableRequest(
         String tableName,
@@ -35,6 +37,7 @@ public record CreateTableRequest(
         TableOptions options,
         Optional<List<Tag>> tags,
         Optional<PolicyDocument> resourcePolicy,
+        boolean isOnlyForCaller,
         List<String> otherMembers)
         implements ApiRequest {
     public CreateTableRequest {
@@ -143,6 +146,7 @@ public record CreateTableRequest(
                     options,
                     tags,
                     resourcePolicy,
+                    false,
                     otherMembers);
         }
     }

@@ -16,15 +16,13 @@ import java.util.Optional;
  * @param expectedRevisionId of the policy that it is to replace; NO_POLICY if there is to be none
  * @param mayRemoveSelfAccess whether the policy may keep its caller from putting another one
  * @param restoredFrom the lost table or stream that had the policy, whose ARN it may name
- * @param isOnlyForCaller whether a statement is added that denies all to every other principal
  */
 public record PutResourcePolicyRequest(
         String resourceArn,
         PolicyDocument policy,
         Optional<String> expectedRevisionId,
         boolean mayRemoveSelfAccess,
-        Optional<RestoredPolicies.Name> restoredFrom,
-        boolean isOnlyForCaller)
+        Optional<RestoredPolicies.Name> restoredFrom)
         implements ApiRequest {
     private static final ApiError LOCKED_OUT =
             new ApiError.AccessDenied(
@@ -39,7 +37,7 @@ public record PutResourcePolicyRequest(
             PolicyDocument policy,
             Optional<String> expectedRevisionId,
             boolean mayRemoveSelfAccess) {
-        this(resourceArn, policy, expectedRevisionId, mayRemoveSelfAccess, Optional.empty(), false);
+        this(resourceArn, policy, expectedRevisionId, mayRemoveSelfAccess, Optional.empty());
     }
 
     /** The policy is kept. */
@@ -82,22 +80,7 @@ public record PutResourcePolicyRequest(
                             policy.text(), restoredFrom.get(), to, context.fixedRegion()),
                     policy.denies());
         }
-        if (isOnlyForCaller) {
-            // The stored form ends with its statements.
-            String head = policy.text().substring(0, policy.text().lastIndexOf(']'));
-            return new PolicyDocument(head + "," + denialOfOthers(context) + "]}", true);
-        }
         return policy;
-    }
-
-    private static String denialOfOthers(OperationContext context) {
-        // Without credentials, a client chooses its name.
-        String arn = context.principalArn().replaceAll("[^\\w+=,.@:/-]", "?");
-        return """
-        {"Effect":"Deny","Principal":"*","Action":"dynamodb:*","Resource":"*",\
-        "Condition":{"StringNotLike":{"aws:PrincipalArn":"%s"}}}\
-        """
-                .formatted(arn);
     }
 
     private void put(ResourceArns.Resource resource, String document, OperationContext context) {
