@@ -3,6 +3,7 @@ package dev.stator.server.audit;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.TableReference;
@@ -232,6 +233,12 @@ public final class AuditedCall {
 
     public synchronized void answer(ApiResponse response) {
         answer = mayChange && peerRegion == null ? response : null;
+        if (isPartlyDenied
+                && response instanceof BatchExecuteStatementResponse batch
+                && batch.isAllRefused()) {
+            errorCode = DENIED;
+            errorMessage = "A part of the request was denied, and none was served.";
+        }
         end();
     }
 

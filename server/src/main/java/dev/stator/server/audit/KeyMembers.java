@@ -34,6 +34,9 @@ final class KeyMembers {
     private final List<Json> conditions = new ArrayList<>();
     private int comparedValues;
 
+    /** Whether the present part of a clause is under an odd number of NOTs. */
+    private boolean isNegated;
+
     /**
      * @param table null if it was not found. Only its schema tells keys from other attributes
      * @param index whose key attributes count too
@@ -90,7 +93,11 @@ final class KeyMembers {
             case Condition.And(List<Condition> terms) ->
                     terms.forEach(term -> add(term, isRequired));
             case Condition.Or(List<Condition> terms) -> terms.forEach(term -> add(term, false));
-            case Condition.Not(Condition term) -> add(term, false);
+            case Condition.Not(Condition term) -> {
+                isNegated = !isNegated;
+                add(term, false);
+                isNegated = !isNegated;
+            }
             case Condition.Comparison(Comparator comparator, Operand left, Operand right) -> {
                 add(left, comparator.name(), List.of(right), isRequired);
                 add(right, comparator.reversed().name(), List.of(left), isRequired);
@@ -137,7 +144,7 @@ final class KeyMembers {
             conditions.add(
                     new Fields()
                             .put("attributeName", name)
-                            .put("comparisonOperator", operator)
+                            .put("comparisonOperator", isNegated ? "NOT_" + operator : operator)
                             .put("values", texts.stream().limit(room).map(Fields::text).toList())
                             .json());
         }

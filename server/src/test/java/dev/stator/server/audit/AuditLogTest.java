@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.alarms.Condition;
+import dev.stator.core.operations.api.BatchExecuteStatementResponse;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
@@ -106,6 +109,43 @@ class AuditLogTest {
         }
         assertThat(records().events("changes")).containsExactly("DeleteTable Allowed");
         assertThat(records().events("denials")).containsExactly("DeleteTable Undecided");
+    }
+
+    @Test
+    void aBatchOfWhichNothingRanDisplacesNoRecordOfData() throws IOException {
+        var user = new Principal("123456789012", "ann", Map.of(), List.of(), null, false);
+        var request = new BatchExecuteStatementRequest(List.of(), ReturnConsumedCapacity.NONE);
+        try (AuditLog log = log(Settings.NONE)) {
+            log.start();
+            for (String code : List.of("ValidationError", "ConditionalCheckFailed")) {
+                AuditedCall call = new AuditedCall(log, new AuditedCall.Origin("", "", null, null));
+                call.isSignedBy(new CallerIdentity(user.accountId(), "key", "", false, user));
+                call.isOf(request.operation(), true);
+                call.uses(request, "songs", null);
+                call.decided(
+                        request,
+                        new AccessRequest(user, "dynamodb:PartiQLUpdate", "*", (_, _) -> null),
+                        new Decision(Decision.Effect.EXPLICIT_DENY, Policy.Kind.RESOURCE, "one"),
+                        true);
+                call.answer(
+                        new BatchExecuteStatementResponse(
+                                List.of(failed("AccessDenied"), failed(code)), List.of()));
+            }
+        }
+        assertThat(records().lines("denials"))
+                .singleElement()
+                .asString()
+                .contains("none was served");
+        assertThat(records().lines("data"))
+                .singleElement()
+                .asString()
+                .contains("may have been served");
+    }
+
+    private static BatchExecuteStatementResponse.Of failed(String code) {
+        var failure = new BatchExecuteStatementResponse.Failure(code, "", Optional.empty());
+        return new BatchExecuteStatementResponse.Of(
+                Optional.of(failure), Optional.empty(), Optional.empty());
     }
 
     @Test

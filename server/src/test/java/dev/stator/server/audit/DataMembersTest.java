@@ -86,7 +86,7 @@ class DataMembersTest {
                     SELECT * FROM songs WHERE ? = k AND 3 < s                         | {k:p} s GT [3]
                     SELECT * FROM songs WHERE k IN [?, `q`] AND s BETWEEN 1 AND 2     | k IN [p,q] s BETWEEN [1,2]
                     SELECT * FROM songs WHERE k = ? OR color = `HIDDEN`               | k EQ [p]
-                    SELECT * FROM songs WHERE NOT k = ? AND a.k = `HIDDEN`            | k EQ [p]
+                    SELECT * FROM songs WHERE NOT k = ? AND a.k = `HIDDEN`            | k NOT_EQ [p]
                     SELECT * FROM songs WHERE begins_with(k, ?) AND k.a = `HIDDEN`    | k BEGINS_WITH [p]
                     SELECT * FROM songs.byColor WHERE color = ? AND k = `q`           | {color:p,k:q}
                     INSERT INTO songs VALUE {`k`: ?, `s`: 1, `color`: `HIDDEN`}       | {k:p,s:1}

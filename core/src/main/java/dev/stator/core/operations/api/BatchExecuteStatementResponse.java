@@ -3,13 +3,24 @@ package dev.stator.core.operations.api;
 import dev.stator.model.Item;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What came of each statement, in the order of the statements. */
 public record BatchExecuteStatementResponse(
         List<Of> responses, List<ConsumedCapacity> consumedCapacity) implements ApiResponse {
+    private static final Set<String> REFUSALS =
+            Set.of("AccessDenied", "ValidationError", "ResourceNotFound");
+
     public BatchExecuteStatementResponse {
         responses = List.copyOf(responses);
         consumedCapacity = List.copyOf(consumedCapacity);
+    }
+
+    /** Returns whether no statement has come to an item. */
+    public boolean isAllRefused() {
+        return responses.stream()
+                .allMatch(
+                        it -> it.error().map(Failure::code).filter(REFUSALS::contains).isPresent());
     }
 
     /**
