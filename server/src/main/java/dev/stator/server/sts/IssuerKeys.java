@@ -61,7 +61,10 @@ public final class IssuerKeys implements AutoCloseable {
         }
     }
 
-    /** Takes the issuers of a reading of the credentials, and forgets the keys of all others. */
+    /**
+     * Takes the issuers of a reading of the credentials. The saved keys of others stay until the
+     * next start, in case the change is undone.
+     */
     public synchronized void follow(Collection<Issuer> issuers) {
         Map<String, FetchedKeys> former = new HashMap<>(byId);
         Map<String, FetchedKeys> present = new HashMap<>();
@@ -81,9 +84,6 @@ public final class IssuerKeys implements AutoCloseable {
         }
         byId = Map.copyOf(present);
         former.values().forEach(FetchedKeys::close);
-        if (saved != null && !former.isEmpty()) {
-            saved.keepOnly(present.keySet());
-        }
     }
 
     /** Also names the file of the keys. */

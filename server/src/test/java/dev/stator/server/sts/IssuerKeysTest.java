@@ -227,8 +227,9 @@ class IssuerKeysTest {
         load(file.replace("?secret", "?other"));
         assertThat(present(one).join()).isEqualTo("IDPCommunicationError");
         load(file);
-        assertThat(present(one).join()).isEqualTo("IDPCommunicationError");
+        assertThat(present(one).join()).isEqualTo(ISSUED);
         status = 200;
+        load(file.replace("?secret", "?other"));
         assertThat(present(one).join()).isEqualTo(ISSUED);
         assertThat(keys.conditions()).isEmpty();
     }
