@@ -99,7 +99,11 @@ record ArnReview(List<String> regions) {
 
     /** A policy may be meant for other regions too, so only a near miss is a mistake. */
     Optional<String> faultOfRegion(String written) {
-        if (written.length() > REGION_LENGTH_MAX || regions.contains(written)) {
+        if (written.length() > REGION_LENGTH_MAX
+                || regions.stream()
+                        .anyMatch(
+                                Template.of(written, Template.Syntax.WILDCARDS, null)
+                                        ::matchesLiterally)) {
             return Optional.empty();
         }
         String text = written.replaceFirst("-[*?]$", "-1");

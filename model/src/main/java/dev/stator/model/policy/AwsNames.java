@@ -143,9 +143,8 @@ GetSessionToken GetWebIdentityToken SetContext SetSourceIdentity TagGetWebIdenti
                     named(
                             "dynamodb:",
 """
-DeleteBackup DescribeBackup DescribeEndpoints DescribeExport DescribeGlobalTable
-DescribeGlobalTableSettings DescribeImport DescribeLimits DescribeReservedCapacity
-DescribeReservedCapacityOfferings GetAbacStatus InjectError ListBackups ListContributorInsights
+DescribeEndpoints DescribeGlobalTable DescribeGlobalTableSettings DescribeLimits
+DescribeReservedCapacity DescribeReservedCapacityOfferings GetAbacStatus InjectError ListBackups
 ListGlobalTables ListStreams ListTables PurchaseReservedCapacityOfferings RestoreTableFromBackup
 UpdateAbacStatus
 """));

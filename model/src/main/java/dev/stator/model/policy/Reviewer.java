@@ -13,8 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ final class Reviewer {
     private static final Pattern IDENTITY =
             Pattern.compile("arn:([a-z-]+|\\*):(iam|sts)::(\\d{12}|\\*):(?!root$)[^*?$]+");
 
+    private static final Pattern SESSION = Pattern.compile(":assumed-role/([^/]+)");
     private static final Pattern USERNAME = Pattern.compile("[\\w+=,.@-]+");
 
     /** AWS's templates allow these beside the actions that they need. */
@@ -76,7 +79,9 @@ final class Reviewer {
         if (isDeny && texts(statement.get("Action")).anyMatch(it -> it.startsWith("sts:"))) {
             Object roles = statement.get("Resource");
             deny(
-                    texts(roles).filter(IDENTITY.asMatchPredicate()),
+                    texts(roles)
+                            .filter(IDENTITY.asMatchPredicate())
+                            .filter(it -> it.contains(":role/")),
                     list(roles).size(),
                     false,
                     false);
@@ -214,7 +219,17 @@ final class Reviewer {
         }
         ConditionKey key = ContextKey.of(written).known();
         List<String> possible = new ArrayList<>();
+        // The sessions of a role are often listed beside the role, which is what matches.
+        Set<String> roles =
+                texts(values)
+                        .filter(it -> it.contains(":role/"))
+                        .map(it -> it.substring(it.lastIndexOf('/') + 1))
+                        .collect(Collectors.toSet());
         for (Object value : list(values)) {
+            Matcher session = SESSION.matcher(value.toString());
+            if (session.find() && roles.contains(session.group(1))) {
+                continue;
+            }
             Optional<String> wrong = value(operator, key, value.toString());
             note(wrong, operator.isNegated(), value);
             if (wrong.isEmpty() && value instanceof String text) {

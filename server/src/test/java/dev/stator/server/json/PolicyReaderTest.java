@@ -64,7 +64,7 @@ class PolicyReaderTest {
                     GetItem | ExecuteStatement | action names are invalid
                     GetItem | ListStreams | action names are invalid
                     GetItem | RestoreTableFromBackup | action names are invalid
-                    GetItem | DescribeExport | action names are invalid
+                    GetItem | DescribeLimits | action names are invalid
                     'AWS' | 'Service' | invalid service principal
                     'Bool' | 'DateLessThan' | Invalid value for DateLessThan
                     'Bool' | 'NotIpAddress' | Invalid value for NotIpAddress

@@ -145,6 +145,8 @@ class PolicyReviewTest {
                 "'Resource':['arn:aws:dynamodb:*','arn:*:dynamodb:us-east-2:*:*','arn:aws:dynamodb::123456789012:global-table/t','arn:aws:s3:::b/a b']",
                 "'Condition':{'StringEquals':{'aws:SourceVpce':'v','kms:ViaService':'k','oidc.example.com/id/1:sub':'s','AWS:principaltag/a':'${*}'}}",
                 "'NotPrincipal':{'AWS':['ANN','BOB']}",
+                "'Action':['sts:AssumeRole','iam:*'],'Resource':'arn:aws:iam::123456789012:policy/p'",
+                "'Condition':{'ArnLike':{'aws:PrincipalArn':['arn:aws:iam::*:role/a-*','arn:aws:sts::*:assumed-role/a-*/*']}}",
                 "'Condition':{'ArnLike':{'aws:PrincipalArn':['*','arn:aws:iam::*:role/a-*','arn:aws:iam::123456789012','arn:aws:iam::123456789012:root']}}",
                 "'Condition':{'StringLike':{'aws:RequestedRegion':['us-*','us-east-*','us-west*'],'dynamodb:Select':'ALL_*'},'Null':{'aws:username':true}}",
                 "'Principal':{'AWS':['ANN','123456789012']}"

@@ -15,9 +15,9 @@ public final class RestoredPolicies {
     private static final Pattern ARN = Pattern.compile("\"arn:[^\"]*+");
     private static final String TEXT = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
     private static final Pattern TOKEN = Pattern.compile(TEXT + "|[{}]");
-    private static final Pattern RESOURCES =
-            Pattern.compile(
-                    "\"Resource\"\\s*:\\s*(?:\\[(?:\\s*" + TEXT + "\\s*,?)*+|" + TEXT + ")");
+    private static final String TEXTS = "\\s*:\\s*(?:\\[(?:\\s*" + TEXT + "\\s*,?)*+|" + TEXT + ")";
+    private static final Pattern RESOURCE = Pattern.compile("\"Resource\"" + TEXTS);
+    private static final Pattern NOT_RESOURCE = Pattern.compile("\"NotResource\"" + TEXTS);
     private static final Pattern REGION =
             Pattern.compile("(?<=\")arn:[^:\"]*+:dynamodb:(?<region>[a-z0-9*?-]++)(?=:)");
     private static final Pattern LABEL = Pattern.compile("(?<=/stream/).+");
@@ -43,9 +43,7 @@ public final class RestoredPolicies {
                 ARN.matcher(document)
                         .replaceAll(
                                 arn -> Matcher.quoteReplacement(renamed(arn.group(), from, to)));
-        return region.filter(_ -> denies(renamed))
-                .map(own -> inRegion(renamed, own))
-                .orElse(renamed);
+        return region.map(own -> inRegion(renamed, own)).orElse(renamed);
     }
 
     private static String renamed(String arn, Name from, Name to) {
@@ -99,29 +97,27 @@ public final class RestoredPolicies {
                 copied = token.start();
             } else if (token.group().equals("}") && depth-- == 2) {
                 String statement = document.substring(copied, token.end());
+                Pattern withheld = denies(statement) ? RESOURCE : NOT_RESOURCE;
                 moved.append(
-                        denies(statement)
-                                ? RESOURCES
-                                        .matcher(statement)
-                                        .replaceFirst(arns ->
-                                                Matcher.quoteReplacement(
-                                                        resourcesIn(arns.group(), region)))
-                                : statement);
+                        withheld.matcher(statement)
+                                .replaceFirst(arns ->
+                                        Matcher.quoteReplacement(
+                                                resourcesIn(arns.group(), region))));
                 copied = token.end();
             }
         }
         return moved.append(document, copied, document.length()).toString();
     }
 
-    /** A Deny that holds in this region was written for it, and its other regions are meant. */
+    /** A list that names this region was written for it, and its other regions are meant. */
     private static String resourcesIn(String arns, String region) {
-        return REGION.matcher(arns).results().anyMatch(it -> matches(it.group("region"), region))
-                ? arns
-                : REGION.matcher(arns)
-                        .replaceAll(
-                                "arn:"
-                                        + IamNames.partitionOf(region)
-                                        + ":dynamodb:"
-                                        + Matcher.quoteReplacement(region));
+        if (REGION.matcher(arns).results().anyMatch(it -> it.group("region").equals(region))) {
+            return arns;
+        }
+        String own = "arn:" + IamNames.partitionOf(region) + ":dynamodb:" + region;
+        return REGION.matcher(arns)
+                .replaceAll(it ->
+                        Matcher.quoteReplacement(
+                                matches(it.group("region"), region) ? it.group() : own));
     }
 }

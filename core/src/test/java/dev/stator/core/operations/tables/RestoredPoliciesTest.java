@@ -57,9 +57,10 @@ class RestoredPoliciesTest {
         String document =
                 """
                 {"Statement":[{"Effect":"Allow","Resource":["arn:aws:dynamodb:us-east-1:*:table/t"]},
+                {"Effect":"Allow","NotResource":["arn:aws:dynamodb:%1$s:*:table/t/index/a","arn:aws:dynamodb:*:*:table/u"]},
                 {"Sid":"}","Effect":"Deny","NotResource":"arn:aws:dynamodb:us-east-1:*:table/t"},
                 {"Effect":"Deny","Resource":"arn:aws:dynamodb:us-west-2:*:table/t/index/*"},
-                {"Condition":{"Bool":{"a":true}},"Resource":"arn:aws:dynamodb:%s:*:table/t","Effect":"Deny"}]}\
+                {"Condition":{"Bool":{"a":true}},"Resource":"arn:aws:dynamodb:%1$s:*:table/t","Effect":"Deny"}]}\
                 """;
 
         assertThat(
