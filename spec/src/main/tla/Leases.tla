@@ -181,7 +181,7 @@ KeptFor(link, heartbeat) == StillWithdrawn(link, heartbeat.lastAnswerSeen)
 (* PeerLink.take: what an answer names.                                                          *)
 Named(still) == {b \in Ballot : still[b] # NOT_WITHDRAWN}
 
-(* PeerLink.answer: the grant is renewed.                                                        *)
+(* PeerLink.answer: the grant is renewed, or not, as for a peer that seems deaf.                 *)
 OnHeartbeat(heartbeat) ==
     LET link == heartbeat.link
         m == link[2]
@@ -195,16 +195,20 @@ OnHeartbeat(heartbeat) ==
                    THEN OfThisRun(m, link[1], heartbeat.run, value[x]) ELSE value[x]]
            IN  leaseLeft' = heard(leaseLeft) /\ lastAnswerSeen' = heard(lastAnswerSeen)
         /\ nextAnswer' = [nextAnswer EXCEPT ![link] = number + 1]
-        /\ grantLeft' = [grantLeft EXCEPT ![link] = LeaseTicks]
         /\ withdrawn' = [withdrawn EXCEPT ![link] = [b \in Ballot |->
                IF kept[b] = NOT_TOLD THEN number ELSE kept[b]]]
-        /\ answers' = answers \cup
-               {[link |-> link, run |-> incarnation[m], leaderRun |-> heartbeat.run,
-                 sequence |-> heartbeat.sequence, number |-> number, withdrawn |-> Named(kept)]}
+        /\ \E renews \in BOOLEAN :
+            /\ grantLeft' = [grantLeft EXCEPT ![link] = IF renews THEN LeaseTicks ELSE @]
+            /\ answers' = answers \cup
+                   {[link |-> link, run |-> incarnation[m], leaderRun |-> heartbeat.run,
+                     sequence |-> heartbeat.sequence, number |-> number, renews |-> renews,
+                     withdrawn |-> Named(kept)]}
         /\ UNCHANGED <<incarnation, silence, group, sent, lastSequence, heartbeats>>
 
 (* For how long a leader relies on the answer to a heartbeat that it sent some ticks ago.        *)
 ReliesFor(ticksAgo) == Less(LeaderLeaseTicks, ticksAgo)
+
+Renews(answer) == answer.renews
 
 (* Leases.onMessage, PeerLink.takeAnswer, Leadership.onWithdrawn.                                *)
 OnHeartbeatAnswer(answer) ==
@@ -212,7 +216,7 @@ OnHeartbeatAnswer(answer) ==
         l == link[1]
         m == link[2]
         before(value) == OfThisRun(l, m, answer.run, value)
-        given == ReliesFor(sent[link][answer.sequence])
+        given == IF Renews(answer) THEN ReliesFor(sent[link][answer.sequence]) ELSE 0
         ends == leads[l] # NONE /\ leads[l] \in answer.withdrawn
     IN  /\ answer.leaderRun = incarnation[l]
         /\ IsHeard(l, m, answer.run)

@@ -11,6 +11,9 @@ LeavesNoRoomForDrift == LeaseTicks
 (* ReliesFor: the leader counts from the moment when the answer arrives.                         *)
 CountsFromTheAnswer(ticksAgo) == LeaderLeaseTicks
 
+(* Renews: the leader relies on an answer that grants nothing.                                   *)
+ReliesOnEveryAnswer(answer) == TRUE
+
 (* SilenceAfterRestart: a node that restarted promises at once.                                  *)
 ForgetsWhatItGranted == 0
 

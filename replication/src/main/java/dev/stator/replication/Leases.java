@@ -24,6 +24,9 @@ import java.util.function.BiConsumer;
  * had ended by then; one sent after it names the group. An answer that cannot name all withdrawn
  * groups renews nothing. A new incarnation of either side starts with nothing counted in.
  *
+ * <p><b>A node that sends and does not receive</b> counts as not heard, like one that is cut off.
+ * It is still answered, or two nodes that took each other for deaf would do so for ever.
+ *
  * <p><b>After a restart</b> a node does not remember what it granted: for one whole lease it
  * promises and counts in nothing ({@link #silent}).
  *
@@ -85,13 +88,13 @@ public final class Leases {
         PeerLink link = links.get(peer);
         return link != null
                 && link.peerIncarnation() == peerIncarnation
-                && link.heardWithin(timing.leaseNanos(), nowNanos);
+                && link.isUp(timing.leaseNanos(), nowNanos);
     }
 
     /** Whether any run of a node has been heard within a lease. */
     public boolean hears(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
-        return link != null && link.heardWithin(timing.leaseNanos(), nowNanos);
+        return link != null && link.isUp(timing.leaseNanos(), nowNanos);
     }
 
     /**
@@ -184,7 +187,7 @@ public final class Leases {
      */
     public boolean isCongested(long nowNanos) {
         for (PeerLink link : links.values()) {
-            if (link.answersLate() && link.heardWithin(timing.leaseNanos(), nowNanos)) {
+            if (link.answersLate() && link.isUp(timing.leaseNanos(), nowNanos)) {
                 return true;
             }
         }

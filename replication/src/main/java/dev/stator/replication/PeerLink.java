@@ -21,6 +21,15 @@ final class PeerLink {
     /** Heartbeats whose sending time is remembered; an older answer renews nothing. */
     private static final int HEARTBEATS_REMEMBERED = 64;
 
+    /** A peer is deaf if it is heard and gets no answer in time for more heartbeats than this. */
+    static final int MISSED_MAX = 5;
+
+    /** With more answers under way, they arrive when the lease that they grant has ended. */
+    private static final int UNDER_WAY_MAX = 3;
+
+    /** It stays so until its grant has ended and others are elected, even if its links flicker. */
+    static final int DEAF_HEARTBEATS_MIN = 10;
+
     final NodeId node;
 
     /** Of the entries of all groups that were sent to the peer, and are not confirmed yet. */
@@ -39,6 +48,18 @@ final class PeerLink {
     private final long[] sentAtNanos = new long[HEARTBEATS_REMEMBERED];
     private long lastAnswerSeen;
     private long answeredSequence;
+
+    /**
+     * Our heartbeats since the peer last got an answer in time, before each of which it was heard.
+     * So neither a pause nor a cut of both directions counts.
+     */
+    private long missed;
+
+    private long answerSeenByPeer;
+
+    private boolean isHeardSinceHeartbeat;
+    private long deafUntilSequence;
+
     private long nextAnswerNumber;
     private long nextHeartbeatAtNanos = Long.MIN_VALUE;
 
@@ -96,15 +117,27 @@ final class PeerLink {
             leaseHeld = false;
             nextHeartbeatAtNanos = Long.MIN_VALUE; // A leader may need its grant.
             lastAnswerSeen = 0;
+            missed = 0;
+            deafUntilSequence = 0;
             // What was withdrawn stays: this very run may have led in it, its Accept came first.
         }
         heard = true;
+        isHeardSinceHeartbeat = true;
         lastHeardNanos = nowNanos;
         return true;
     }
 
     boolean heardWithin(long nanos, long nowNanos) {
         return heard && nowNanos - lastHeardNanos < nanos;
+    }
+
+    /** Returns whether the peer is heard, and is not deaf. */
+    boolean isUp(long silenceNanos, long nowNanos) {
+        return heardWithin(silenceNanos, nowNanos) && !isDeaf();
+    }
+
+    private boolean isDeaf() {
+        return missed > MISSED_MAX || nextSequence <= deafUntilSequence;
     }
 
     /** Whether the cluster has the node, from now on. */
@@ -148,6 +181,10 @@ final class PeerLink {
     NodeMessage.Heartbeat heartbeat(long incarnation, long nowNanos, long everyNanos) {
         nextHeartbeatAtNanos = nowNanos + everyNanos - Math.floorMod(nowNanos, everyNanos);
         long sequence = nextSequence++;
+        if (isHeardSinceHeartbeat && ++missed == MISSED_MAX + 1) {
+            deafUntilSequence = sequence + DEAF_HEARTBEATS_MIN;
+        }
+        isHeardSinceHeartbeat = false;
         sentAtNanos[(int) (sequence % HEARTBEATS_REMEMBERED)] = nowNanos;
         return new NodeMessage.Heartbeat(
                 incarnation, sequence, lastAnswerSeen, take(ceded, sequence));
@@ -195,13 +232,18 @@ final class PeerLink {
     /**
      * Answers a heartbeat of the peer. Where the answer names all that was withdrawn, the grant to
      * the peer is renewed with it: from now on and until it ends, no group that counts into it may
-     * promise anybody else.
+     * promise anybody else. A deaf peer gets no grant: it cannot use one, and would keep its groups
+     * from electing another leader.
      */
     NodeMessage.HeartbeatAnswer answer(
             NodeMessage.Heartbeat heartbeat, long incarnation, long grantUntil) {
         drop(withdrawn, heartbeat.lastAnswerSeen());
+        if (heartbeat.lastAnswerSeen() > answerSeenByPeer) {
+            answerSeenByPeer = heartbeat.lastAnswerSeen();
+            missed = nextAnswerNumber - 1 - answerSeenByPeer <= UNDER_WAY_MAX ? 0 : missed;
+        }
         long number = nextAnswerNumber++;
-        boolean renews = withdrawn.size() <= GROUPS_PER_MESSAGE_MAX;
+        boolean renews = withdrawn.size() <= GROUPS_PER_MESSAGE_MAX && !isDeaf();
         if (renews && (!granted || grantUntil - grantUntilNanos > 0)) {
             granted = true;
             grantUntilNanos = grantUntil;
@@ -243,8 +285,10 @@ final class PeerLink {
      * more groups to name than a message takes. Only the latest heartbeat has such a successor.
      */
     boolean hasMoreToName(NodeMessage.HeartbeatAnswer answer) {
+        boolean isCutShort =
+                !answer.renews() && answer.withdrawn().size() == GROUPS_PER_MESSAGE_MAX;
         return answer.sequence() == nextSequence - 1
-                && (!answer.renews() || ceded.size() > GROUPS_PER_MESSAGE_MAX);
+                && (isCutShort || ceded.size() > GROUPS_PER_MESSAGE_MAX);
     }
 
     /** Whether this node holds the grant of the given run of the peer; zero is none. */

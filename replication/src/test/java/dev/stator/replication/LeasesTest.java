@@ -8,6 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits of a lease, to the nanosecond and to the group: what histories seldom come to. */
 class LeasesTest {
@@ -55,6 +57,63 @@ class LeasesTest {
 
     private void take(Leases leader, NodeMessage.HeartbeatAnswer answer) {
         leader.onMessage(FOLLOWER, answer, now, (_, _) -> {}, NO_NEWS);
+    }
+
+    /** Both send a heartbeat, and that of the leader arrives. */
+    private NodeMessage.HeartbeatAnswer beat(Leases leader, Leases follower) {
+        now += TIMING.heartbeatNanos();
+        var _ = heartbeat(follower);
+        return answer(follower, heartbeat(leader));
+    }
+
+    @Test
+    void aNodeThatGetsNoAnswersIsNotHeardAndGetsNoGrant() {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        for (int lost = 0; lost <= PeerLink.MISSED_MAX; lost++) {
+            assertThat(beat(leader, follower).renews()).isTrue();
+            assertThat(follower.hears(LEADER, now)).isTrue();
+        }
+        NodeMessage.HeartbeatAnswer refused = beat(leader, follower);
+
+        assertThat(refused.renews()).isFalse();
+        assertThat(leader.link(FOLLOWER).hasMoreToName(refused)).isFalse();
+        assertThat(follower.grants(LEADER, 1, now + LEASE - TIMING.heartbeatNanos())).isFalse();
+        for (int beats = 0; beats < PeerLink.DEAF_HEARTBEATS_MIN; beats++) {
+            assertThat(follower.hears(LEADER, now)).isFalse();
+            take(leader, beat(leader, follower));
+        }
+        assertThat(follower.hears(LEADER, now)).isTrue();
+        assertThat(holdsGrant(leader, 1, now)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "4, false"})
+    void answersCountWhileTheyLeaveSomethingOfTheLease(int heartbeatsLate, boolean isHeard) {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        List<NodeMessage.HeartbeatAnswer> underWay = new ArrayList<>();
+        for (int beats = 0; beats < 30; beats++) {
+            underWay.add(beat(leader, follower));
+            if (underWay.size() > heartbeatsLate) {
+                take(leader, underWay.removeFirst());
+            }
+        }
+
+        assertThat(follower.hears(LEADER, now)).isEqualTo(isHeard);
+    }
+
+    @Test
+    void aCutOfBothDirectionsMakesNobodyDeaf() {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        var _ = answer(follower, heartbeat(leader));
+        for (int beats = 0; beats < 30; beats++) {
+            now += TIMING.heartbeatNanos();
+            var _ = heartbeat(follower);
+        }
+
+        assertThat(answer(follower, heartbeat(leader)).renews()).isTrue();
     }
 
     /** Of who was cut off nobody knows at first what it lacks. */

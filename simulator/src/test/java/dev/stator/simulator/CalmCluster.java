@@ -122,7 +122,7 @@ abstract class CalmCluster {
         }
     }
 
-    void createTable(int partitions) {
+    Workload createTable(int partitions) {
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(SECOND);
         Workload workload =
@@ -133,6 +133,7 @@ abstract class CalmCluster {
             simulation.runFor(100 * MILLIS);
         }
         simulation.runFor(3 * SECOND);
+        return workload;
     }
 
     /** In which ballot each group is served. */

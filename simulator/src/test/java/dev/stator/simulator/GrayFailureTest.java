@@ -6,15 +6,27 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.workload.ManyPartitions;
+import dev.stator.simulator.workload.Workload;
+import java.util.List;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Gray failures (ATC'22, section 6.2): all messages from one member to another are lost, and
- * everything else arrives. Whoever leads still hears a quorum, and is heard by it.
+ * Gray failures (ATC'22, section 6.2): all messages over some links are lost for long, and
+ * everything else arrives.
  */
 class GrayFailureTest extends CalmCluster {
     private static final long LOST_NANOS = 60 * SECOND;
+    private static final long FAILOVER_NANOS = 4 * SECOND;
+
+    /** Until leaderships are back at their preferred members. */
+    private static final long RETURN_NANOS = 20 * SECOND;
+
+    private static final int DEAF = 0b0101;
     private static final long WRITE_EVERY_NANOS = 250 * MILLIS;
 
     /** So many that each partition has some. */
@@ -32,7 +44,7 @@ class GrayFailureTest extends CalmCluster {
             for (SimulatedNode to : cluster.nodes()) {
                 if (from != to) {
                     SimulatedNetwork.Cut cut = cluster.network().cut().link(from.id(), to.id());
-                    writeFor(LOST_NANOS, other(from, to));
+                    writeFor(LOST_NANOS, List.of(other(from, to)));
                     assertThat(leaders())
                             .as("nothing arrives from %s at %s", from.name(), to.name())
                             .isEqualTo(leaders);
@@ -45,6 +57,89 @@ class GrayFailureTest extends CalmCluster {
         assertThat(underWay).as("writes without an answer").isZero();
     }
 
+    /** Each bit cuts one of the four links of a node: to and from each of the other two. */
+    @ParameterizedTest
+    @ValueSource(ints = {0b0101, 0b0110, 0b0111, 0b1010, 0b1011, 0b1111})
+    void twoNodesServeWhileTheThirdExchangesMessagesWithNeither(int links) {
+        createTable(4);
+        for (SimulatedNode third : cluster.nodes()) {
+            SimulatedNetwork.Cut cut = cut(third, links);
+            // A router finds a leader gone by a write to it, whose outcome is then unknown.
+            writeFor(FAILOVER_NANOS, others(third));
+            SortedMap<GroupId, Ballot> leaders = leaders();
+            simulation.runUntil(() -> underWay == 0, 20 * SECOND);
+            failures.clear();
+
+            writeFor(5 * SECOND, others(third));
+
+            assertThat(failures).as("beside %s", third.name()).isEmpty();
+            assertThat(leaders()).isEqualTo(leaders);
+            cut.mend();
+            simulation.runFor(RETURN_NANOS);
+        }
+        assertThat(underWay).as("writes without an answer").isZero();
+    }
+
+    /** The node receives for a tenth of a second now and then. */
+    @ParameterizedTest
+    @ValueSource(ints = {500, 1_100, 1_500, 2_000})
+    void everyGroupIsServedWhileANodeIsDeafMostOfTheTime(int deafMillis) {
+        createTable(4);
+        int groups = leaders().size();
+        long servedNanos = simulation.nowNanos();
+        for (int round = 0; round < 8; round++) {
+            SimulatedNetwork.Cut cut = cut(cluster.nodes().getFirst(), DEAF);
+            for (int millis = 0; millis < deafMillis + 100; millis += 100) {
+                if (millis == deafMillis) {
+                    cut.mend();
+                }
+                simulation.runFor(100 * MILLIS);
+                servedNanos = leaders().size() == groups ? simulation.nowNanos() : servedNanos;
+                assertThat(simulation.nowNanos() - servedNanos).isLessThan(FAILOVER_NANOS);
+            }
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void thousandsOfGroupsLeaveADeafLeader() {
+        Workload workload = createTable(4);
+        var _ = new ManyPartitions(workload, 3_000);
+        simulation.runUntil(workload::tablesReady, 600 * SECOND);
+        simulation.runFor(RETURN_NANOS);
+        int groups = leaders().size();
+
+        cut(cluster.nodes().getFirst(), DEAF);
+        simulation.runFor(FAILOVER_NANOS);
+
+        assertThat(leaders().size()).isEqualTo(groups).isGreaterThan(3_000);
+    }
+
+    private SimulatedNetwork.Cut cut(SimulatedNode third, int links) {
+        SimulatedNetwork.Cut cut = cluster.network().cut();
+        int left = links;
+        for (SimulatedNode other : others(third)) {
+            if ((left & 0b01) != 0) {
+                cut.link(other.id(), third.id());
+            }
+            if ((left & 0b10) != 0) {
+                cut.link(third.id(), other.id());
+            }
+            left >>= 2;
+        }
+        return cut;
+    }
+
+    private List<SimulatedNode> others(SimulatedNode third) {
+        return cluster.nodes().stream().filter(node -> node != third).toList();
+    }
+
+    @Override
+    void writeFailed(String how) {
+        underWay--;
+        super.writeFailed(how);
+    }
+
     /** The node that reaches both, and is reached by both. */
     private SimulatedNode other(SimulatedNode from, SimulatedNode to) {
         return cluster.nodes().stream()
@@ -53,10 +148,11 @@ class GrayFailureTest extends CalmCluster {
                 .orElseThrow();
     }
 
-    private void writeFor(long nanos, SimulatedNode router) {
+    private void writeFor(long nanos, List<SimulatedNode> routers) {
         long end = simulation.nowNanos() + nanos;
         for (int i = 0; simulation.nowNanos() < end; i++) {
-            write(router, i % ITEMS);
+            int item = i % ITEMS;
+            routers.forEach(router -> write(router, item));
             simulation.runFor(WRITE_EVERY_NANOS);
         }
     }
