@@ -10,6 +10,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.stator.interchange.canary.Call;
 import dev.stator.interchange.json.Json;
 import dev.stator.reporter.AvailabilityReporter;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.CredentialsFile;
 import dev.stator.tools.cli.ToolsCommand;
 import dev.stator.tools.client.AccessKey;
 import dev.stator.tools.client.ClientLoop;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -157,6 +160,36 @@ class CanaryTest {
         assertThat(run("admin", "upgrade-check", "--endpoint", url + "," + closed, state))
                 .isEqualTo(1);
         assertThat(out.toString(UTF_8)).startsWith("wait: ").contains(closed);
+    }
+
+    @Test
+    void upgradeCheckSaysWaitIfOnlySomeEndpointsRequireKeys() throws Exception {
+        Path keys =
+                Files.writeString(
+                        directory.resolve("keys.yaml"),
+                        "credentials: [{accessKeyId: ada, secretAccessKey: secret}]");
+        var access =
+                new ClientAccess(
+                        CredentialsFile.read(keys),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
+        try (Stator closed = Stator.start(directory.resolve("closed"), access)) {
+            String state = "--state=" + directory.resolve("unused.json");
+            await().untilAsserted(() -> {
+                assertThat(
+                                run(
+                                        "admin",
+                                        "upgrade-check",
+                                        "--endpoint",
+                                        url + "," + closed.endpoint(),
+                                        state))
+                        .isEqualTo(1);
+                assertThat(out.toString(UTF_8))
+                        .startsWith("wait: ")
+                        .contains(url + " accepts any key");
+            });
+        }
     }
 
     /** The interceptor's figures arrive under the account of the key, also those of an outage. */

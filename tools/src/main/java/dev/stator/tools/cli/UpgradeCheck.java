@@ -11,6 +11,7 @@ import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.CanaryRun;
 import dev.stator.tools.canary.EndpointTally;
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.Health;
@@ -26,6 +27,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -89,6 +91,7 @@ final class UpgradeCheck implements AutoCloseable {
         List<String> notes = new ArrayList<>();
         Endpoint first = plan.targets().getFirst().tables();
         requireHealth(first, _ -> {});
+        requireKeysOfAllOrNone();
         List<ListedNode> nodes = ask(first, client -> client.ask(new ListNodes(false))).nodes();
         Path file = settings.stateFile().orElseGet(() -> fileOf(nodes));
         Baseline stored = Baseline.read(file, Instant.now());
@@ -136,6 +139,41 @@ final class UpgradeCheck implements AutoCloseable {
             throw new NotYetException(health.invalidFiles());
         }
         return health;
+    }
+
+    /** The nodes compare this too, but not those of earlier versions, nor below level 10. */
+    private void requireKeysOfAllOrNone()
+            throws IOException, InterruptedException, NotYetException {
+        if (plan.targets().size() == 1) {
+            return;
+        }
+        Credentials madeUp =
+                new Credentials(
+                        "stator-upgrade-check",
+                        UUID.randomUUID().toString(),
+                        plan.credentials().region(),
+                        plan.credentials().service());
+        List<String> open = new ArrayList<>();
+        for (CanaryPlan.Target target : plan.targets()) {
+            if (accepts(target.tables(), madeUp)) {
+                open.add(
+                        target.tables().name()
+                                + " accepts any key, while another router requires keys");
+            }
+        }
+        if (!open.isEmpty() && open.size() < plan.targets().size()) {
+            throw new NotYetException(open);
+        }
+    }
+
+    private boolean accepts(Endpoint endpoint, Credentials key)
+            throws IOException, InterruptedException, NotYetException {
+        try {
+            var _ = ask(endpoint, key, client -> client.ask(new ListNodes(false)));
+            return true;
+        } catch (RefusedCallException _) {
+            return false;
+        }
     }
 
     private void readNodes(Reading reading, Baseline baseline)
@@ -228,9 +266,13 @@ final class UpgradeCheck implements AutoCloseable {
 
     private <T> T ask(Endpoint endpoint, Inquiry<T> inquiry)
             throws IOException, InterruptedException, NotYetException {
+        return ask(endpoint, plan.credentials(), inquiry);
+    }
+
+    private <T> T ask(Endpoint endpoint, Credentials key, Inquiry<T> inquiry)
+            throws IOException, InterruptedException, NotYetException {
         try (WaitingClient client =
-                new WaitingClient(
-                        loop, endpoint, plan.credentials(), 3 * Connection.TIMEOUT_SECONDS)) {
+                new WaitingClient(loop, endpoint, key, 3 * Connection.TIMEOUT_SECONDS)) {
             return inquiry.of(new AdminClient(client));
         } catch (RefusedCallException e) {
             throw e;
