@@ -74,10 +74,6 @@ final class DumpedPolicies {
         }
     }
 
-    private static boolean isOwn(String policy) {
-        return !policy.isEmpty() && !policy.contains(LOCK_ID);
-    }
-
     /** Returns the table's policy; empty if it has none. */
     private static String present(String tableArn, PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
@@ -125,13 +121,23 @@ final class DumpedPolicies {
         }
     }
 
+    /** Opens a table that an earlier run has loaded, unless that run came so far. */
+    void finish(String tableArn, PatientClient client)
+            throws TransferException, InterruptedException {
+        try {
+            String present = present(tableArn, client);
+            if (present.isEmpty() || present.contains(LOCK_ID)) {
+                open(tableArn, client);
+            }
+        } catch (RefusedException e) {
+            failUnlessInForce(e, "its policy is not set");
+        }
+    }
+
     /** Puts the table's own policy, or else removes the lock. */
     void open(String tableArn, PatientClient client)
             throws TransferException, InterruptedException {
         try {
-            if (needsLock() && isOwn(present(tableArn, client))) {
-                return;
-            }
             if (Documents.member(table, POLICY) != null) {
                 progress.note("setting " + POLICY);
                 put(table, tableArn, "", client);

@@ -121,7 +121,7 @@ public final class Import {
                 plan.course().restart() ? Optional.empty() : state.lastStepOf(key);
         try (PatientClient client = server.client()) {
             if (loaded.isPresent() && isStillThere(client)) {
-                dumped.policies().open(loaded.get(), client);
+                dumped.policies().finish(loaded.get(), client);
                 return List.of();
             }
             Target target = create(dumped, server, state);
