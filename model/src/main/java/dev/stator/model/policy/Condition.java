@@ -48,11 +48,12 @@ record Condition(Operator operator, ContextKey key, List<Object> operands) {
 
     /**
      * DynamoDB compares only as many parts of an ARN as the value has, and matches a bare asterisk
-     * with nothing. A Deny also holds where it would if the value were read as a whole ARN.
+     * with nothing. Neither reading ends a Deny, or an exception from an Allow, that holds if the
+     * value is read as a whole ARN.
      */
     private static String arnPattern(String text, boolean isOfDeny, boolean isNegated) {
         if (text.equals("*")) {
-            return isOfDeny && !isNegated ? text : "";
+            return isOfDeny != isNegated ? text : "";
         }
         return isShortArn(text) && !(isOfDeny && isNegated) ? text + ":*" : text;
     }

@@ -361,6 +361,7 @@ class PolicyEvaluationTest {
         "ArnEquals, arn:aws:iam::ACCOUNT, true, true",
         "ArnEquals, arn:aws:iam::999999999999, false, false",
         "ArnNotEquals, arn:aws:iam::ACCOUNT, false, true",
+        "ArnNotLike, *, false, true",
         "ArnLike, *, false, true"
     })
     void aShortArnIsComparedAsFarAsItGoesButEndsNoDeny(
