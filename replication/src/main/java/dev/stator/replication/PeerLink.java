@@ -50,14 +50,14 @@ final class PeerLink {
     private long answeredSequence;
 
     /**
-     * Our heartbeats since the peer last got an answer in time, before each of which it was heard.
-     * So neither a pause nor a cut of both directions counts.
+     * Our heartbeats since the peer last got an answer in time, before each of which it was sent
+     * one. So neither a pause nor a cut of both directions counts.
      */
     private long missed;
 
     private long answerSeenByPeer;
 
-    private boolean isHeardSinceHeartbeat;
+    private boolean isAnsweredSinceHeartbeat;
     private long deafUntilSequence;
 
     private long nextAnswerNumber;
@@ -122,7 +122,6 @@ final class PeerLink {
             // What was withdrawn stays: this very run may have led in it, its Accept came first.
         }
         heard = true;
-        isHeardSinceHeartbeat = true;
         lastHeardNanos = nowNanos;
         return true;
     }
@@ -181,10 +180,10 @@ final class PeerLink {
     NodeMessage.Heartbeat heartbeat(long incarnation, long nowNanos, long everyNanos) {
         nextHeartbeatAtNanos = nowNanos + everyNanos - Math.floorMod(nowNanos, everyNanos);
         long sequence = nextSequence++;
-        if (isHeardSinceHeartbeat && ++missed == MISSED_MAX + 1) {
+        if (isAnsweredSinceHeartbeat && ++missed == MISSED_MAX + 1) {
             deafUntilSequence = sequence + DEAF_HEARTBEATS_MIN;
         }
-        isHeardSinceHeartbeat = false;
+        isAnsweredSinceHeartbeat = false;
         sentAtNanos[(int) (sequence % HEARTBEATS_REMEMBERED)] = nowNanos;
         return new NodeMessage.Heartbeat(
                 incarnation, sequence, lastAnswerSeen, take(ceded, sequence));
@@ -238,6 +237,7 @@ final class PeerLink {
     NodeMessage.HeartbeatAnswer answer(
             NodeMessage.Heartbeat heartbeat, long incarnation, long grantUntil) {
         drop(withdrawn, heartbeat.lastAnswerSeen());
+        isAnsweredSinceHeartbeat = true;
         if (heartbeat.lastAnswerSeen() > answerSeenByPeer) {
             answerSeenByPeer = heartbeat.lastAnswerSeen();
             missed = nextAnswerNumber - 1 - answerSeenByPeer <= UNDER_WAY_MAX ? 0 : missed;
