@@ -101,6 +101,9 @@ final class Leadership {
 
     /** A member to be is given what it is to have; a log replica does not ask for items. */
     private void prepare(Member wanted, Configuration present) {
+        if (present.mayLead(wanted.node())) {
+            return; // It keeps its items until its role changes: the change may be given up.
+        }
         follow(wanted);
         Progress follower = followers.get(wanted.node());
         if (follower != null
@@ -346,6 +349,9 @@ final class Leadership {
     }
 
     private void send(Progress follower, List<LogEntry> entries, long nowNanos) {
+        if (follower.nextLsn <= acceptor.log().baseLsn()) {
+            follower.rewindTo(acceptor.log().baseLsn() + 1);
+        }
         send(follower, acceptor.log().ballotAt(follower.nextLsn - 1), entries, nowNanos);
     }
 
@@ -480,6 +486,7 @@ final class Leadership {
         if (lsn <= acceptor.committedLsn()) {
             follower.rewindTo(lsn + 1);
             follower.needsSnapshot = false;
+            follower.flushedLsn = 0; // It gives up what items it has.
             port.send(
                     follower.node,
                     new GroupMessage.LogStart(
@@ -702,9 +709,6 @@ final class Leadership {
         follower.asked();
         if (follower.askedInVain > 1) {
             port.unanswered(follower.node);
-        }
-        if (follower.nextLsn <= acceptor.log().baseLsn()) {
-            follower.rewindTo(acceptor.log().baseLsn() + 1);
         }
         send(follower, List.of(), nowNanos);
     }

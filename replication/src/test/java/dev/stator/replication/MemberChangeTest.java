@@ -149,6 +149,12 @@ class MemberChangeTest {
         assertThat(without * 10).as("milliseconds without a leader").isLessThan(300);
     }
 
+    /** A late refusal sets back a log replica that has everything, and then the log is cut. */
+    @Test
+    void newsOfACommitNamesNoEntryThatWasCut() {
+        assertThat(history(223, "everything").changes).isPositive();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "network", "crashes", "everything"})
     void whatMustHoldHoldsWhileMembersComeAndGo(String faults) {

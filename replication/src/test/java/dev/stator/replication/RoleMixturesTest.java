@@ -44,6 +44,12 @@ class RoleMixturesTest {
         assertThat(new History(7_000_028, new Mixture(1, 1, 2)).run()).isPositive();
     }
 
+    /** Two members are to become log replicas, and then the only ones with items instead. */
+    @Test
+    void aMemberKeepsItsItemsUntilItsRoleChanges() {
+        assertThat(new History(26_000_003, new Mixture(3, 0, 1)).run()).isPositive();
+    }
+
     private static GroupCluster servingCluster() {
         GroupCluster cluster = new GroupCluster(2, 2, 1, Timing.DEFAULT);
         cluster.runFor(600 * MILLIS);
