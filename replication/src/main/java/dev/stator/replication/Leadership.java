@@ -400,7 +400,9 @@ final class Leadership {
                         Math.min(follower.sentCommittedLsn, accepted.committedLsn());
             }
             follower.confirm(accepted.lsn());
-            follower.flushedLsn = Math.max(follower.flushedLsn, accepted.flushedLsn());
+            // A log replica may give up items that it has had.
+            follower.flushedLsn =
+                    Math.max(follower.storesItems ? follower.flushedLsn : 0, accepted.flushedLsn());
             follower.lacksItems &= accepted.flushedLsn() == 0;
             follower.committedLsn = Math.max(follower.committedLsn, accepted.committedLsn());
             long granting = accepted.grantIncarnation();
