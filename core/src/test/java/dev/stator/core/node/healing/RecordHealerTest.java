@@ -33,6 +33,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
     private static final long SECOND = 1_000_000_000;
 
     private final List<NodeId> asked = new ArrayList<>();
+    private final Map<NodeId, Long> answersSeen = new HashMap<>();
     private List<Gap> gaps = List.of(new Gap(0, 10));
     private int damageCount;
     private long now;
@@ -142,7 +144,11 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
                 tell(
                         node,
                         new Message.BetweenNodes(
-                                new NodeMessage.Heartbeat(1, now + 1, 0, List.of())));
+                                new NodeMessage.Heartbeat(
+                                        1,
+                                        now + 1,
+                                        answersSeen.getOrDefault(node, 0L),
+                                        List.of())));
             }
             shard.onTick(now);
             shard.flush(now);
@@ -151,6 +157,10 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
             List<Envelope> sent = List.copyOf(effects.sent);
             effects.sent.clear();
             for (Envelope envelope : sent) {
+                if (envelope.message()
+                        instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer answer)) {
+                    answersSeen.put(envelope.to().node(), answer.number());
+                }
                 if (envelope.message() instanceof RecordsWanted wanted) {
                     answer(envelope.to().node(), wanted);
                 }
