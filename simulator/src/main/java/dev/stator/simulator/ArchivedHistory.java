@@ -41,9 +41,6 @@ import java.util.stream.Stream;
  * the archive, and the latest restorable time must pass the last write.
  */
 final class ArchivedHistory {
-    /** Every seed from this one on has an archive. */
-    static final long FIRST_SEED = 2_000_000;
-
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_EVERY_NANOS = SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
@@ -112,16 +109,15 @@ final class ArchivedHistory {
         client = new RestoreClient(workload, this::mayHaveGaps, faults::hasDamaged);
     }
 
-    static boolean isArchived(long seed) {
-        return seed >= FIRST_SEED;
+    void startClient(Optional<VectorClient> vectors) {
+        client.start(vectors);
+        watch();
     }
 
-    void start(Optional<VectorClient> vectors) {
+    void startFaults() {
         if (hasFaults) {
             faults.start();
         }
-        client.start(vectors);
-        watch();
     }
 
     void stopFaults() {

@@ -4,15 +4,21 @@ import dev.stator.simulator.capacity.CapacityCommand;
 import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Feature;
+import dev.stator.simulator.feature.FeatureFlags;
+import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.recovery.Incident;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,6 +55,7 @@ import picocli.CommandLine.Spec;
             "  stator-simulator --minutes 120 --jobs 2 --every-event",
             "                                              the long run of docs/internals/simulation.md",
             "  stator-simulator --seed 1 --faults crash,partition",
+            "  stator-simulator --seeds 1..20 --with regions,triggers --without scrub",
             "  stator-simulator --seed 1 --nodes 50 --partitions 10000 --clients 50",
             "                                              the large cluster of docs/internals/simulation.md",
             "  stator-simulator --seeds 1..5 --plant ACKNOWLEDGE_BEFORE_SYNC"
@@ -83,12 +90,34 @@ public final class Main implements Callable<Integer> {
     private @Nullable Integer minutes;
 
     @Option(
+            names = "--with",
+            paramLabel = "FEATURES",
+            description =
+                    "Features that every history has, separated by commas: ${COMPLETION-CANDIDATES}. The seed draws the others.",
+            completionCandidates = FeatureNames.class)
+    private String with = "";
+
+    @Option(
+            names = "--without",
+            paramLabel = "FEATURES",
+            description = "Features that no history has; all for those that --with does not name.")
+    private String without = "";
+
+    @Option(
+            names = "--incident",
+            paramLabel = "NAME",
+            description =
+                    "The incident of several regions, or the first of a recovery history: ${COMPLETION-CANDIDATES}.",
+            completionCandidates = IncidentNames.class)
+    private @Nullable String incident;
+
+    @Option(
             names = "--faults",
             paramLabel = "KINDS",
             description = {
                 "What may go wrong, separated by commas: all (the default), none, or any of crash,"
                         + " partition, hunt, storm, sieve, corrupt, pause, clock, slow, disk, damage,"
-                        + " drift."
+                        + " drift, full, jump."
             })
     private String faults = "all";
 
@@ -143,7 +172,8 @@ public final class Main implements Callable<Integer> {
 
     @Option(
             names = "--every-event",
-            description = "Fails where one of the rare events never happened in all histories.")
+            description =
+                    "Fails if in all histories a rare event never happened, or two features never met.")
     private boolean everyEvent;
 
     @Option(
@@ -159,6 +189,28 @@ public final class Main implements Callable<Integer> {
                 "Makes the cluster make a mistake, to see it caught: ${COMPLETION-CANDIDATES}."
             })
     private PlantedBug bug = PlantedBug.NONE;
+
+    static final class FeatureNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Arrays.stream(Feature.values()).map(Feature::optionName).iterator();
+        }
+    }
+
+    static final class IncidentNames implements Iterable<String> {
+        static List<String> all() {
+            return Stream.<Enum<?>>concat(
+                            Arrays.stream(GlobalHistory.Incident.values()),
+                            Arrays.stream(Incident.values()))
+                    .map(Enum::name)
+                    .toList();
+        }
+
+        @Override
+        public Iterator<String> iterator() {
+            return all().iterator();
+        }
+    }
 
     public static void main(String[] args) {
         System.exit(commandLine().execute(args));
@@ -217,7 +269,48 @@ public final class Main implements Callable<Integer> {
                     "--seconds and --strikes must not be negative, --clients and --jobs at least"
                             + " 1.");
         }
-        return new RunOptions(seconds, clients, faultKinds(), strikes, bug, size(), upgradeFrom());
+        if (incident != null && !IncidentNames.all().contains(incident)) {
+            throw wrong("--incident knows no '" + incident + "'.");
+        }
+        try {
+            boolean drawsOthers = !without.equals("all");
+            FeatureFlags flags =
+                    new FeatureFlags(
+                            features("--with", with),
+                            features("--without", drawsOthers ? without : ""),
+                            drawsOthers);
+            RunOptions options =
+                    new RunOptions(
+                            seconds,
+                            clients,
+                            faultKinds(),
+                            strikes,
+                            bug,
+                            size(),
+                            upgradeFrom(),
+                            flags,
+                            Optional.ofNullable(incident));
+            var _ = options.featuresOf(0);
+            return options;
+        } catch (IllegalArgumentException e) {
+            throw wrong(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Set<Feature> features(String option, String names) {
+        return names.isEmpty()
+                ? Set.of()
+                : Set.copyOf(named(option, names, Feature.values(), Feature::optionName));
+    }
+
+    private <T> List<T> named(String option, String names, T[] known, Function<T, String> nameOf) {
+        return Arrays.stream(names.split(",", -1))
+                .map(name ->
+                        Arrays.stream(known)
+                                .filter(each -> nameOf.apply(each).equals(name))
+                                .findFirst()
+                                .orElseThrow(() -> wrong(option + " knows no '" + name + "'.")))
+                .toList();
     }
 
     private OptionalInt upgradeFrom() {
@@ -228,9 +321,7 @@ public final class Main implements Callable<Integer> {
             throw wrong(
                     "--upgrade-from must be one of the released levels " + Versions.RELEASED + ".");
         }
-        if (nodes != null) {
-            throw wrong("--upgrade-from and --nodes do not go together.");
-        }
+
         return OptionalInt.of(upgradeFrom);
     }
 
@@ -258,21 +349,11 @@ public final class Main implements Callable<Integer> {
     }
 
     private List<Fault> faultKinds() {
-        if (faults.equals("all")) {
-            return List.of(Fault.values());
-        }
-        List<Fault> kinds = new ArrayList<>();
-        if (faults.equals("none")) {
-            return kinds;
-        }
-        for (String name : faults.split(",", -1)) {
-            kinds.add(
-                    Arrays.stream(Fault.values())
-                            .filter(kind -> kind.optionName().equals(name))
-                            .findFirst()
-                            .orElseThrow(() -> wrong("--faults knows no '" + name + "'.")));
-        }
-        return kinds;
+        return switch (faults) {
+            case "all" -> List.of(Fault.values());
+            case "none" -> List.of();
+            default -> named("--faults", faults, Fault.values(), Fault::optionName);
+        };
     }
 
     private Range range() {
@@ -332,7 +413,7 @@ public final class Main implements Callable<Integer> {
         if (options.size().isEmpty()) { // A hundred large histories would take hours.
             failed.ifPresent(verdict -> explain(verdict, options, out));
         }
-        return failed.isEmpty() && (!everyEvent || sweep.totals().holes().isEmpty());
+        return failed.isEmpty() && (!everyEvent || sweep.totals().hasNoHoles());
     }
 
     private void report(Verdict verdict, PrintWriter out) {
@@ -341,7 +422,7 @@ public final class Main implements Callable<Integer> {
         verdict.violations().forEach(violation -> out.println("  " + violation));
         if (!verdict.passed()) {
             out.println("  commit: " + System.getenv().getOrDefault("STATOR_COMMIT", "unknown"));
-            out.println("  replay: ./stator-simulator " + arguments(verdict.seed(), options()));
+            out.println("  replay: " + options().command(verdict.seed()));
         }
         out.flush();
     }
@@ -359,32 +440,6 @@ public final class Main implements Callable<Integer> {
                                 Math.min(shortest.strikesMax(), verdict.extent().strikes()),
                                 verdict.extent().strikes(),
                                 shortest.faultSeconds()));
-        out.println("  replay: ./stator-simulator " + arguments(verdict.seed(), shortest));
-    }
-
-    private String arguments(long theSeed, RunOptions options) {
-        StringBuilder text = new StringBuilder("--seed " + theSeed);
-        if (!faults.equals("all")) {
-            text.append(" --faults ").append(faults.toLowerCase(Locale.ROOT));
-        }
-        if (options.faultSeconds() != RunOptions.DEFAULT.faultSeconds()) {
-            text.append(" --seconds ").append(options.faultSeconds());
-        }
-        if (options.clients() != RunOptions.DEFAULT.clients()) {
-            text.append(" --clients ").append(options.clients());
-        }
-        options.upgradeFrom().ifPresent(level -> text.append(" --upgrade-from ").append(level));
-        options.size()
-                .ifPresent(size ->
-                        text.append(
-                                " --nodes %d --partitions %d"
-                                        .formatted(size.nodes(), size.partitions())));
-        if (options.strikesMax() != RunOptions.ALL_STRIKES) {
-            text.append(" --strikes ").append(options.strikesMax());
-        }
-        if (options.bug() != PlantedBug.NONE) {
-            text.append(" --plant ").append(options.bug());
-        }
-        return text.toString();
+        out.println("  replay: " + shortest.command(verdict.seed()));
     }
 }

@@ -14,7 +14,9 @@ import java.util.SplittableRandom;
 
 /**
  * An operator who restarts one node after the other with the newest version. The operator waits
- * until a node runs again, but not for a healthy cluster, so restarts and faults overlap.
+ * until a node runs again, but not for a healthy cluster, so restarts and faults overlap. For a
+ * rollback, the operator stops before the last node, gives some nodes the released version again,
+ * and then begins anew.
  */
 final class RollingUpgrade {
     private static final String NAME = "upgrade";
@@ -36,8 +38,8 @@ final class RollingUpgrade {
     private final int fromLevel;
     private final SplittableRandom random;
 
-    /** The nodes that have yet to run the newest version, in their order. */
-    private final List<SimulatedNode> waiting;
+    /** The restarts that are still to come, in their order. */
+    private final List<Restart> waiting = new ArrayList<>();
 
     private final long pauseNanosMax;
     private long dueNanos;
@@ -46,17 +48,29 @@ final class RollingUpgrade {
     /** The number of the start of the first waiting node that was asked to stop; zero before. */
     private long stoppedStart;
 
+    private record Restart(SimulatedNode node, int level) {}
+
     /** Must be created before any node starts. */
-    RollingUpgrade(SimulatedCluster cluster, int fromLevel, Violations violations) {
+    RollingUpgrade(
+            SimulatedCluster cluster, int fromLevel, boolean rollsBack, Violations violations) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.versions = cluster.versions();
         this.violations = violations;
         this.fromLevel = fromLevel;
         this.random = simulation.split();
-        this.waiting = new ArrayList<>(cluster.nodes());
+        List<SimulatedNode> nodes = new ArrayList<>(cluster.nodes());
+        Collections.shuffle(nodes, random);
+        if (rollsBack) {
+            List<SimulatedNode> early = nodes.subList(0, 1 + random.nextInt(nodes.size() - 1));
+            early.forEach(node -> waiting.add(new Restart(node, FeatureLevel.HIGHEST)));
+            Collections.shuffle(early, random);
+            early.subList(0, 1 + random.nextInt(early.size()))
+                    .forEach(node -> waiting.add(new Restart(node, fromLevel)));
+            Collections.shuffle(nodes, random);
+        }
+        nodes.forEach(node -> waiting.add(new Restart(node, FeatureLevel.HIGHEST)));
         this.pauseNanosMax = ALL_PAUSES_NANOS_MAX / waiting.size();
-        Collections.shuffle(waiting, random);
         versions.beginAt(fromLevel);
     }
 
@@ -80,18 +94,45 @@ final class RollingUpgrade {
         }
     }
 
-    /** A node that a fault has brought down gets the newest version when the nemesis starts it. */
-    private void advance(SimulatedNode node) {
-        versions.install(node);
-        boolean isNew = versions.offeredBy(node) == FeatureLevel.HIGHEST;
-        if ((isNew && node.isRunning()) || node.lost() || !cluster.nodes().contains(node)) {
-            waiting.removeFirst();
-            pause();
-        } else if (!isNew && node.isUp() && stoppedStart != node.starts()) {
+    /** A node that a fault has brought down gets its version when the nemesis starts it. */
+    private void advance(Restart restart) {
+        SimulatedNode node = restart.node();
+        boolean goesBack = restart.level() == fromLevel;
+        boolean hasIt = versions.offeredBy(node) == restart.level();
+        if (node.lost()
+                || !cluster.nodes().contains(node)
+                || (goesBack && !hasIt && stoppedStart == 0 && !isLevelHeld())) {
+            next();
+            return;
+        }
+        versions.install(node, restart.level());
+        if (hasIt && node.isRunning()) {
+            if (goesBack) {
+                simulation.happened(RareEvent.NODE_ROLLED_BACK);
+            }
+            next();
+        } else if (!hasIt && node.isUp() && stoppedStart != node.starts()) {
             stoppedStart = node.starts();
-            simulation.note(node.name() + " is restarted with the newest version");
+            simulation.note(
+                    node.name() + " is restarted with the version of level " + restart.level());
             node.stop(() -> simulation.after(random.nextLong(DOWN_NANOS_MAX), node::start));
         }
+    }
+
+    private void next() {
+        waiting.removeFirst();
+        pause();
+    }
+
+    /** There is a way back only while a node that stays has the released version. */
+    private boolean isLevelHeld() {
+        return versions.members().stream()
+                .anyMatch(node ->
+                        versions.offeredBy(node) == fromLevel
+                                && node.known()
+                                        .find(node.id())
+                                        .filter(place -> !place.leaves())
+                                        .isPresent());
     }
 
     /** Upgrades the remaining nodes without pauses, once the faults have stopped. */
@@ -103,7 +144,10 @@ final class RollingUpgrade {
         simulation.runUntil(waiting::isEmpty, FINISH_NANOS_MAX);
         if (!waiting.isEmpty() && !simulation.stopped()) {
             violations.add(
-                    NAME, waiting.getFirst().name() + " does not come to run the newest version");
+                    NAME,
+                    "%s does not start with the version of level %d"
+                            .formatted(
+                                    waiting.getFirst().node().name(), waiting.getFirst().level()));
         }
     }
 

@@ -2,10 +2,18 @@ package dev.stator.simulator;
 
 import dev.stator.generator.Withers;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Feature;
+import dev.stator.simulator.feature.FeatureFlags;
+import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.recovery.Incident;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * What a history is made of, besides its seed.
@@ -16,6 +24,8 @@ import java.util.OptionalInt;
  * @param strikesMax faults at most, to make a history shorter that fails
  * @param size empty where the seed draws a small cluster
  * @param upgradeFrom the released level that the cluster begins at; empty where the seed decides
+ * @param incident the name of the first incident, of a recovery history or of several regions;
+ *     empty where the seed decides
  */
 @Withers
 public record RunOptions(
@@ -25,7 +35,9 @@ public record RunOptions(
         long strikesMax,
         PlantedBug bug,
         Optional<ClusterSize> size,
-        OptionalInt upgradeFrom)
+        OptionalInt upgradeFrom,
+        FeatureFlags flags,
+        Optional<String> incident)
         implements RunOptionsWithers {
     public static final long ALL_STRIKES = Long.MAX_VALUE;
 
@@ -37,7 +49,13 @@ public record RunOptions(
                     ALL_STRIKES,
                     PlantedBug.NONE,
                     Optional.empty(),
-                    OptionalInt.empty());
+                    OptionalInt.empty(),
+                    FeatureFlags.NONE,
+                    Optional.empty());
+
+    /** What a large cluster may have. */
+    private static final Set<Feature> OF_LARGE =
+            Set.of(Feature.INDEXES, Feature.TRANSACTIONS, Feature.STREAMS, Feature.SPLITS);
 
     public RunOptions {
         faults = List.copyOf(faults);
@@ -48,5 +66,89 @@ public record RunOptions(
 
     public RunOptions withSize(ClusterSize large) {
         return withSize(Optional.of(large));
+    }
+
+    public RunOptions withIncident(Enum<?> first) {
+        return withIncident(Optional.of(first.name()));
+    }
+
+    public RunOptions with(Feature... features) {
+        return withFlags(flags.with(List.of(features)));
+    }
+
+    public RunOptions without(Feature... features) {
+        return withFlags(flags.without(List.of(features)));
+    }
+
+    /** Returns options with which the seed draws no feature. */
+    public RunOptions withOnly(Feature... features) {
+        return withFlags(flags.with(List.of(features)).withoutOthers());
+    }
+
+    /** Returns the incident, if it is one of this kind. */
+    <I extends Enum<I>> Optional<I> incident(Class<I> kind) {
+        return Arrays.stream(kind.getEnumConstants())
+                .filter(each -> incident.equals(Optional.of(each.name())))
+                .findFirst();
+    }
+
+    /**
+     * Returns the features of a seed's history. Beside a planted bug it has only those that the bug
+     * needs or a flag names, since others would hide the bug.
+     *
+     * @throws IllegalArgumentException if the options exclude each other
+     */
+    public Set<Feature> featuresOf(long seed) {
+        List<Feature> needed = new ArrayList<>(bug.needs());
+        upgradeFrom.ifPresent(_ -> needed.add(Feature.UPGRADE));
+        incident(Incident.class).ifPresent(_ -> needed.add(Feature.RECOVERY));
+        incident(GlobalHistory.Incident.class).ifPresent(_ -> needed.add(Feature.REGIONS));
+        FeatureFlags all = flags.with(needed);
+        if (size.isPresent()) {
+            if (!OF_LARGE.containsAll(all.on())) {
+                throw new IllegalArgumentException(
+                        "A cluster of --nodes can have only indexes, transactions, streams and splits.");
+            }
+            all = all.without(EnumSet.complementOf(EnumSet.copyOf(OF_LARGE)));
+        }
+        return (bug == PlantedBug.NONE ? all : all.withoutOthers()).draw(seed);
+    }
+
+    /** Returns the command that replays a seed's history. */
+    public String command(long seed) {
+        List<String> words = new ArrayList<>(List.of("./stator-simulator --seed " + seed));
+        if (!flags.on().isEmpty()) {
+            words.add("--with " + FeatureFlags.namesOf(flags.on()));
+        }
+        if (!flags.drawsOthers() || !flags.off().isEmpty()) {
+            words.add(
+                    "--without "
+                            + (flags.drawsOthers() ? FeatureFlags.namesOf(flags.off()) : "all"));
+        }
+        incident.ifPresent(name -> words.add("--incident " + name));
+        if (!faults.equals(DEFAULT.faults)) {
+            words.add(
+                    "--faults "
+                            + (faults.isEmpty()
+                                    ? "none"
+                                    : String.join(
+                                            ",", faults.stream().map(Fault::optionName).toList())));
+        }
+        if (faultSeconds != DEFAULT.faultSeconds) {
+            words.add("--seconds " + faultSeconds);
+        }
+        if (clients != DEFAULT.clients) {
+            words.add("--clients " + clients);
+        }
+        upgradeFrom.ifPresent(level -> words.add("--upgrade-from " + level));
+        size.ifPresent(large ->
+                words.add("--nodes " + large.nodes() + " --partitions " + large.partitions()));
+        if (strikesMax != ALL_STRIKES) {
+            words.add("--strikes " + strikesMax);
+        }
+        if (bug != PlantedBug.NONE) {
+            words.add("--plant " + bug);
+        }
+        return String.join(" ", words);
     }
 }

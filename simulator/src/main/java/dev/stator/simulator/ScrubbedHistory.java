@@ -35,11 +35,6 @@ import org.jspecify.annotations.Nullable;
  * heal it.
  */
 final class ScrubbedHistory {
-    /**
-     * Every second seed from this one on is scrubbed. Tests choose lower seeds for their histories.
-     */
-    static final long FIRST_SEED = 1_000_000;
-
     private static final String NAME = "scrub";
     private static final long HEALING_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
@@ -67,10 +62,6 @@ final class ScrubbedHistory {
         this.simulation = cluster.simulation();
         this.violations = violations;
         cluster.addScrub(scrub);
-    }
-
-    static boolean isScrubbed(long seed) {
-        return seed >= FIRST_SEED && seed % 2 == 0;
     }
 
     private void found(GroupId group, ScrubFinding finding) {

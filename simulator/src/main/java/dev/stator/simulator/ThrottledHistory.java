@@ -32,11 +32,6 @@ import java.util.SplittableRandom;
  * without write capacity.
  */
 final class ThrottledHistory {
-    /**
-     * Every third seed from this one on is throttled. Tests choose lower seeds for their histories.
-     */
-    static final long FIRST_SEED = 600_000;
-
     private static final long SECOND = 1_000_000_000L;
     private static final long CHANGE_NANOS_MAX = 6 * SECOND;
 
@@ -74,10 +69,6 @@ final class ThrottledHistory {
                                 new ProvisionedThroughput(anyUnits(), anyUnits()))));
     }
 
-    static boolean isThrottled(long seed) {
-        return seed >= FIRST_SEED && seed % 3 == 0;
-    }
-
     private long anyUnits() {
         return UNITS.get(random.nextInt(UNITS.size()));
     }
@@ -101,6 +92,15 @@ final class ThrottledHistory {
             checker.expectOffFrom(simulation.nowNanos() + ProgressChecker.RECOVERY_NANOS);
             repeat(phase, ThrottlingMode.OFF, List.of());
         }
+    }
+
+    /** Lets the clients of a global table go on, and change its limits. */
+    void relax() {
+        phase++;
+        repeat(
+                phase,
+                ThrottlingMode.PROVISIONED,
+                limits(AMPLE_UNITS, AMPLE_UNITS, AMPLE_UNITS, AMPLE_UNITS));
     }
 
     void stopClients() {

@@ -3,6 +3,7 @@ package dev.stator.simulator;
 import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Pairs;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Totals {
     private final EventCounts events = new EventCounts();
     private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     private final List<Long> failed = new ArrayList<>();
+    private final Pairs pairs = new Pairs();
     private long histories;
     private long simulatedNanos;
 
@@ -26,14 +28,16 @@ final class Totals {
         }
         simulatedNanos += verdict.extent().simulatedNanos();
         events.add(verdict.extent().events());
+        pairs.add(verdict.extent().met());
         verdict.extent().faults().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
     }
 
-    List<RareEvent> holes() {
-        return events.holes();
+    /** Returns whether every rare event has happened, and every pair of features has met. */
+    boolean hasNoHoles() {
+        return events.holes().isEmpty() && pairs.missing().isEmpty();
     }
 
-    /** A table of the faults and rare events, how often and in how many histories. */
+    /** Tables of the faults, rare events and pairs, how often and in how many histories. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(
@@ -64,9 +68,10 @@ final class Totals {
                             events.histories(event),
                             event.description()));
         }
-        for (RareEvent hole : holes()) {
+        for (RareEvent hole : events.holes()) {
             lines.add("never happened: " + hole);
         }
+        lines.addAll(pairs.lines());
         return lines;
     }
 }

@@ -3,8 +3,10 @@ package dev.stator.simulator;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Feature;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -21,9 +23,14 @@ public record Verdict(
      *
      * @param strikes faults that were made
      * @param simulatedNanos from its start to its end
+     * @param met the features that were at work while faults struck
      */
     public record Extent(
-            long strikes, long simulatedNanos, EventCounts events, Map<Fault, Long> faults) {}
+            long strikes,
+            long simulatedNanos,
+            EventCounts events,
+            Map<Fault, Long> faults,
+            Set<Feature> met) {}
 
     public Verdict {
         violations = List.copyOf(violations);
@@ -37,7 +44,7 @@ public record Verdict(
                 List.of(new Violation("simulator", "it has failed itself: " + failure.getCause())),
                 "none",
                 List.of(),
-                new Extent(0, 0, new EventCounts(), Map.of()));
+                new Extent(0, 0, new EventCounts(), Map.of(), Set.of()));
     }
 
     public boolean passed() {

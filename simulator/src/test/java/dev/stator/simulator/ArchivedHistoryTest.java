@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,14 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchivedHistoryTest {
     private static final int SEEDS_MAX = 30;
     private static final RunOptions SHORT =
-            new RunOptions(
-                    6,
-                    2,
-                    List.of(Fault.values()),
-                    RunOptions.ALL_STRIKES,
-                    PlantedBug.NONE,
-                    Optional.empty(),
-                    OptionalInt.empty());
+            RunOptions.DEFAULT.withFaultSeconds(6).withClients(2).withOnly(Feature.ARCHIVE);
 
     /** An even seed has the scrub too, with the archive as its witness. */
     @Test

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.simulator.check.ExpiryChecker;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +24,11 @@ class ExpiringItemsTest {
     })
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String finding) {
         RunOptions options =
-                new RunOptions(0, 1, List.of(), 0, bug, Optional.empty(), OptionalInt.empty());
+                RunOptions.DEFAULT
+                        .withFaultSeconds(0)
+                        .withClients(1)
+                        .withFaults(List.of())
+                        .withBug(bug);
         SeedSweep sweep = new SeedSweep(options, 1, true, verdict -> {});
         // In some histories another check sees a consequence first.
         boolean isCaught =

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
-import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,8 +19,7 @@ class GlobalHistoryTest {
     private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(4);
 
     private static Verdict run(long offset, RunOptions options) {
-        return SimulationRun.verdictOf(
-                GlobalHistory.FIRST_SEED + offset, options, new Trace(0, _ -> {}));
+        return SimulationRun.verdictOf(offset, options, new Trace(0, _ -> {}));
     }
 
     @ParameterizedTest

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.recovery.Incident;
-import dev.stator.simulator.recovery.RecoveryHistory;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,13 +28,10 @@ class RecoveryHistoryTest {
 
     /** Returns the histories that begin with an incident. Only the first goes on with others. */
     private static Stream<Verdict> historiesOf(Incident incident, PlantedBug bug) {
-        RunOptions options = RunOptions.DEFAULT.withBug(bug);
+        RunOptions options = RunOptions.DEFAULT.withBug(bug).withIncident(incident);
         return LongStream.range(
                         0, bug == PlantedBug.NONE ? SEEDS_OF_EACH_INCIDENT : SEARCHED_SEEDS_MAX)
-                .mapToObj(round ->
-                        run(
-                                RecoveryHistory.seedOf(incident, round),
-                                round == 0 ? options : options.withStrikesMax(1)));
+                .mapToObj(round -> run(round, round == 0 ? options : options.withStrikesMax(1)));
     }
 
     @ParameterizedTest
@@ -94,7 +90,7 @@ class RecoveryHistoryTest {
 
     @Test
     void oneSeedIsOneHistory() {
-        long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
+        long seed = 1;
         RunOptions options = RunOptions.DEFAULT.withStrikesMax(1);
         assertThat(run(seed, options).digest()).isEqualTo(run(seed, options).digest());
     }

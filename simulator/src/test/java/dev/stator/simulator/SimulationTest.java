@@ -7,6 +7,7 @@ import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
-    private static final int SEEDS = 15;
-    private static final int ARCHIVED_SEEDS = 5;
+    private static final int SEEDS = 20;
 
     /** The digests of the default seeds that have run. */
     private static final Set<String> DIGESTS = ConcurrentHashMap.newKeySet();
@@ -46,10 +46,7 @@ class SimulationTest {
     }
 
     static LongStream defaultSeeds() {
-        return LongStream.concat(
-                LongStream.rangeClosed(1, SEEDS),
-                LongStream.rangeClosed(1, ARCHIVED_SEEDS)
-                        .map(seed -> ArchivedHistory.FIRST_SEED + seed));
+        return LongStream.rangeClosed(1, SEEDS);
     }
 
     @ParameterizedTest
@@ -79,7 +76,7 @@ class SimulationTest {
 
     @Test
     void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
-        Verdict verdict = run(ScrubbedHistory.FIRST_SEED, RunOptions.DEFAULT.withFaultSeconds(3));
+        Verdict verdict = run(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(Feature.SCRUB));
         passes(verdict);
         assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
@@ -87,7 +84,11 @@ class SimulationTest {
     @Test
     void nothingIsViolatedWhileTablesAndPartitionsThrottle() {
         Verdict verdict =
-                run(ThrottledHistory.FIRST_SEED + 27, RunOptions.DEFAULT.withFaultSeconds(6));
+                run(
+                        1,
+                        RunOptions.DEFAULT
+                                .withFaultSeconds(6)
+                                .withOnly(Feature.THROTTLING, Feature.TRANSACTIONS));
         passes(verdict);
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(

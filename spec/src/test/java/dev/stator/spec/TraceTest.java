@@ -18,8 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -61,14 +59,12 @@ class TraceTest {
 
     private static Recorded record(long seed, PlantedBug bug) {
         RunOptions options =
-                new RunOptions(
-                        FAULT_SECONDS,
-                        CLIENTS,
-                        FAULTS,
-                        RunOptions.ALL_STRIKES,
-                        bug,
-                        Optional.empty(),
-                        OptionalInt.empty());
+                RunOptions.DEFAULT
+                        .withFaultSeconds(FAULT_SECONDS)
+                        .withClients(CLIENTS)
+                        .withFaults(FAULTS)
+                        .withBug(bug)
+                        .withOnly();
         List<ProtocolRecorder> recorders = new ArrayList<>();
         new SimulationRun(
                         seed,

@@ -20,6 +20,7 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** All checkers of one history, and what the cluster tells them. */
 public final class Checkers implements ClusterObserver {
@@ -50,6 +51,7 @@ public final class Checkers implements ClusterObserver {
     private final CommittedVersions versions;
     private final Simulation simulation;
     private final Guarantees guarantees;
+    private Consumer<StoreBatch> follower = _ -> {};
     private long undecidedItems;
 
     public Checkers(Simulation simulation, Guarantees guarantees) {
@@ -75,10 +77,11 @@ public final class Checkers implements ClusterObserver {
         this.log =
                 new LogAgreementChecker(
                         violations,
-                        List.of(versions, prefix, indexes, streams, triggers, expiries),
+                        List.of(versions, prefix, indexes, streams, expiries),
                         batch -> {
                             restores.committed(batch);
                             searches.committed(batch);
+                            triggers.committed(batch);
                             if (isShared(batch)) {
                                 simulation.happened(RareEvent.SHARED_ENTRY);
                             }
@@ -182,6 +185,11 @@ public final class Checkers implements ClusterObserver {
         serializability.versions(key, versions.madeOf(storeKey));
     }
 
+    /** Gives each batch that a replica applies to a checker from outside, too. */
+    public void follow(Consumer<StoreBatch> applied) {
+        follower = follower.andThen(applied);
+    }
+
     /** Something that clients must never be told. */
     public void unexpectedAnswer(String request, String answer) {
         violations.add("answers", request + " was answered with " + answer);
@@ -261,6 +269,7 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public void applied(SimulatedNode node, StoreBatch batch) {
+        follower.accept(batch);
         log.applied(node.id(), batch);
         expiryOrder.applied(batch);
         for (StoreWrite row : batch.child().map(StoreBatch::writes).orElse(List.of())) {

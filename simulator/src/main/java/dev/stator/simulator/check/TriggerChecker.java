@@ -1,7 +1,9 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.triggers.Mapping;
@@ -35,7 +37,7 @@ import java.util.TreeMap;
  *
  * The maps are never iterated in an order that matters.
  */
-public final class TriggerChecker implements CommittedWrites {
+public final class TriggerChecker {
     private static final String NAME = "triggers";
 
     /** How many changes there are for each that the filter drops. */
@@ -48,6 +50,11 @@ public final class TriggerChecker implements CommittedWrites {
     private final Map<ByteBuffer, List<Change>> items = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
+
+    /** The change that each record that was seen tells of. */
+    private final Map<RecordName, Change> told = new HashMap<>();
+
+    private final Set<Change> toldOf = new HashSet<>();
     private final List<Call> running = new ArrayList<>();
 
     /** When each run of a consumer was last declared dead. */
@@ -68,6 +75,8 @@ public final class TriggerChecker implements CommittedWrites {
             return number % FILTERED_ONE_IN != 0;
         }
     }
+
+    private record RecordName(ByteBuffer key, String sequenceNumber) {}
 
     /** An invocation by one run of a consumer. */
     public record Call(String run, Mapping mapping, List<Change> changes, long startNanos) {}
@@ -99,10 +108,20 @@ public final class TriggerChecker implements CommittedWrites {
         this.violations = violations;
     }
 
-    /** To be called before the table is written to. */
-    public void watch(String uuid, TableId table) {
+    /** Keeps the changes of a table. To be called before it is written to. */
+    public void keepChanges(TableId table) {
         tables.add(table.value());
+    }
+
+    /** A mapping is to read the table. */
+    public void watch(String uuid, TableId table) {
+        keepChanges(table);
         subscriptions.put(uuid, new Subscription(table.value()));
+    }
+
+    /** The mapping must deliver every change of its table. */
+    public void owesAll(String uuid) {
+        subscription(uuid).owedFrom = 0;
     }
 
     /** The mapping must deliver every change that is committed from now on. */
@@ -115,10 +134,17 @@ public final class TriggerChecker implements CommittedWrites {
         return Objects.requireNonNull(subscriptions.get(uuid));
     }
 
-    @Override
-    public void committed(StoreWrite write) {
+    void committed(StoreBatch batch) {
+        if (!tables.isEmpty()) {
+            batch.writes().stream()
+                    .filter(write -> StoreKey.isItem(write.key()))
+                    .forEach(this::committed);
+        }
+    }
+
+    private void committed(StoreWrite write) {
         ByteBuffer key = ByteBuffer.wrap(write.key());
-        if (tables.isEmpty() || !tables.contains(key.getLong(0))) {
+        if (!tables.contains(key.getLong(0))) {
             return;
         }
         long after =
@@ -133,16 +159,29 @@ public final class TriggerChecker implements CommittedWrites {
         }
     }
 
-    /** Returns the change that a record tells of; empty, and a violation, if there was none. */
-    public Optional<Change> find(byte[] storeKey, StreamRecord.Images images) {
+    /**
+     * Returns the change that a record tells of; empty, and a violation, if there was none. Where
+     * regions repeat a write, an item has equal changes, which get their records in order.
+     */
+    public Optional<Change> find(
+            byte[] storeKey, String sequenceNumber, StreamRecord.Images images) {
         long before = images.oldImage().map(ItemForm::writeId).orElse(0L);
         long after = images.newImage().map(ItemForm::writeId).orElse(0L);
-        for (Change change : items.getOrDefault(ByteBuffer.wrap(storeKey), List.of()).reversed()) {
-            if (change.before() == before && change.after() == after) {
+        RecordName record = new RecordName(ByteBuffer.wrap(storeKey), sequenceNumber);
+        Change known = told.get(record);
+        for (Change change :
+                known == null ? items.getOrDefault(record.key(), List.of()) : List.of(known)) {
+            if (change.before() == before
+                    && change.after() == after
+                    && (known != null || toldOf.add(change))) {
+                told.put(record, change);
                 return Optional.of(change);
             }
         }
-        violations.add(NAME, "no item has changed from write " + before + " to " + after);
+        violations.add(
+                NAME,
+                "each record must tell of a change of its own, but record %s tells of one from write %d to write %d that was not made"
+                        .formatted(sequenceNumber, before, after));
         return Optional.empty();
     }
 

@@ -7,6 +7,7 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.operations.context.Peers;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
@@ -78,7 +79,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final AdminProcess admin;
     private final RouterProcess router;
     private final Optional<CanaryProcess> canary;
-    private final Optional<TriggerProcess> triggers;
+    private final List<TriggerProcess> triggers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private boolean alive = true;
@@ -150,14 +151,17 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                                         node.cluster().network()::send,
                                         prober));
         this.triggers = newTriggers();
-        triggers.ifPresent(consumer -> router.use(consumer.peers()));
+        triggers.stream()
+                .map(TriggerProcess::peers)
+                .filter(link -> !link.equals(Peers.NONE))
+                .forEach(router::use);
     }
 
-    private Optional<TriggerProcess> newTriggers() {
-        return node.cluster()
-                .triggers()
+    private List<TriggerProcess> newTriggers() {
+        return node.cluster().triggers().stream()
                 .filter(_ -> node.place().has(NodeRole.ROUTER))
-                .map(wiring -> new TriggerProcess(this, node.name(), router::request, wiring));
+                .map(wiring -> new TriggerProcess(this, node.name(), router::request, wiring))
+                .toList();
     }
 
     private static List<NodeId> ids(NodeList nodes) {
@@ -190,12 +194,12 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
     void handOver() {
         run(() -> shards.forEach(ShardProcess::handOver));
-        run(() -> triggers.ifPresent(TriggerProcess::stop));
+        run(() -> triggers.forEach(TriggerProcess::stop));
     }
 
     boolean hasHandedOver() {
         return shards.stream().allMatch(ShardProcess::hasHandedOver)
-                && triggers.map(TriggerProcess::hasStopped).orElse(true);
+                && triggers.stream().allMatch(TriggerProcess::hasStopped);
     }
 
     /** Of another node, as far as this one has heard of it. */
@@ -293,7 +297,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         archive.ifPresent(_ -> clocks.start());
         admin.start();
         router.start();
-        triggers.ifPresent(TriggerProcess::start);
+        triggers.forEach(TriggerProcess::start);
         canary.ifPresent(role -> role.start(node.known().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }
@@ -538,6 +542,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     @Override
     public void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
         node.cluster().observer().loads(table);
+        simulation().happened(RareEvent.ITEMS_RESTORED);
         after(0, () -> router.load(table, rows, then));
     }
 

@@ -641,7 +641,10 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
                 .map(scrub ->
                         scrub.portOf(
                                 then -> process.storeProcess().afterBatches(then),
-                                this::viewStore,
+                                () -> {
+                                    process.simulation().happened(RareEvent.SCRUB_READ_RANGE);
+                                    return viewStore();
+                                },
                                 this::resume,
                                 this::diskIsFull,
                                 () -> process.archive().map(ArchiveProcess::witness)));

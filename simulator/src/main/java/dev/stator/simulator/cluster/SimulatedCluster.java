@@ -96,7 +96,7 @@ public final class SimulatedCluster {
             List.of(NodeRole.LOG, NodeRole.MEMDS, NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.ROUTER);
 
     private Optional<CanaryProcess.Prober> prober = Optional.empty();
-    private Optional<TriggerProcess.Wiring> triggers = Optional.empty();
+    private final List<TriggerProcess.Wiring> triggers = new ArrayList<>();
     private final Simulation simulation;
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
@@ -250,12 +250,12 @@ public final class SimulatedCluster {
         return prober;
     }
 
-    /** Gives the routers that start from now on a stream consumer. */
+    /** Gives the routers that start from now on one more stream consumer. */
     public void addTriggers(TriggerProcess.Wiring added) {
-        triggers = Optional.of(added);
+        triggers.add(added);
     }
 
-    Optional<TriggerProcess.Wiring> triggers() {
+    List<TriggerProcess.Wiring> triggers() {
         return triggers;
     }
 

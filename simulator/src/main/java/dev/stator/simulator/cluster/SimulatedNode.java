@@ -138,7 +138,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** The nodes of the cluster, as this one was told last; it keeps them on its disk. */
-    NodeList known() {
+    public NodeList known() {
         return known;
     }
 

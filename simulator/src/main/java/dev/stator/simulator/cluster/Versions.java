@@ -10,6 +10,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The feature level that each node offers, and the one that it knows to be in force. Both are the
@@ -24,8 +28,8 @@ public final class Versions {
 
     private final SimulatedCluster cluster;
 
-    /** For each node that began with the older version, the number of its last start with it. */
-    private final Map<NodeId, Long> lastOldStarts = new HashMap<>();
+    /** For each node that began with the older version, the level from each of its starts on. */
+    private final Map<NodeId, NavigableMap<Long, Integer>> programs = new HashMap<>();
 
     private final Map<NodeId, Integer> inForce = new HashMap<>();
     private int released = FeatureLevel.HIGHEST;
@@ -37,7 +41,7 @@ public final class Versions {
     /** Gives all founders the release of this level. Must be called before any node starts. */
     public void beginAt(int level) {
         released = level;
-        cluster.nodes().forEach(node -> lastOldStarts.put(node.id(), Long.MAX_VALUE));
+        cluster.nodes().forEach(node -> programs.put(node.id(), new TreeMap<>(Map.of(0L, level))));
     }
 
     public boolean isUpgrade() {
@@ -46,14 +50,21 @@ public final class Versions {
 
     /** Replaces the node's program. The newest version runs from the node's next start on. */
     public void install(SimulatedNode node) {
-        lastOldStarts.computeIfPresent(node.id(), (_, last) -> Math.min(last, node.starts()));
+        install(node, FeatureLevel.HIGHEST);
+    }
+
+    /** The same with the version of a level. */
+    public void install(SimulatedNode node, int level) {
+        Optional.ofNullable(programs.get(node.id()))
+                .ifPresent(levels -> levels.put(node.starts() + 1, level));
     }
 
     /** Returns the level of the version that the node runs, or ran last. */
     public int offeredBy(SimulatedNode node) {
-        return isUpgrade() && node.starts() <= lastOldStarts.getOrDefault(node.id(), -1L)
-                ? released
-                : FeatureLevel.HIGHEST;
+        NavigableMap<Long, Integer> levels = isUpgrade() ? programs.get(node.id()) : null;
+        return levels == null
+                ? FeatureLevel.HIGHEST
+                : Objects.requireNonNull(levels.floorEntry(node.starts())).getValue();
     }
 
     /**

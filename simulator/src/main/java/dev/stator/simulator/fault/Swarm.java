@@ -9,8 +9,10 @@ import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -24,16 +26,10 @@ import java.util.SplittableRandom;
  * @param widePartitions of a table that has many; zero where there is none
  * @param bulk whether large items are written, so that members which are away need snapshots
  * @param indexed whether a table has global secondary indexes, which are read, made and dropped
- * @param transacted whether clients use transactions
- * @param streamed whether tables have streams, which are read at the end
- * @param moving whether there are more nodes than a group has members, and replicas move between
- *     them
  * @param rolling whether shards of streams become old within seconds, and are read while clients
  *     write
  * @param specialized whether each node has one role only
  * @param backlogs whether members that lag catch up from files
- * @param expiring whether there is a table whose items expire
- * @param upgraded whether the cluster begins with a released version and is upgraded node by node
  */
 @Withers
 public record Swarm(
@@ -43,15 +39,10 @@ public record Swarm(
         int widePartitions,
         boolean bulk,
         boolean indexed,
-        boolean transacted,
-        boolean streamed,
-        boolean moving,
         boolean rolling,
         boolean specialized,
         UsualConditions usual,
-        boolean backlogs,
-        boolean expiring,
-        boolean upgraded)
+        boolean backlogs)
         implements SwarmWithers {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
@@ -63,18 +54,11 @@ public record Swarm(
     private static final int ENCODED_ONE_IN = 4;
     private static final int WIDE_ONE_IN = 6;
     private static final int BULK_ONE_IN = 5;
-    private static final int INDEXED_ONE_IN = 4;
-    private static final int TRANSACTED_ONE_IN = 2;
-    private static final int STREAMED_ONE_IN = 3;
-    private static final int MOVING_ONE_IN = 3;
     private static final int ROLLING_ONE_IN = 2;
     private static final int SPECIALIZED_ONE_IN = 4;
     private static final int EARLIER_LEVEL_ONE_IN = 8;
     private static final int MANY_SNAPSHOTS_ONE_IN = 6;
-    private static final int SPLITTING_ONE_IN = 3;
     private static final int BACKLOGS_ONE_IN = 3;
-    private static final int EXPIRING_ONE_IN = 4;
-    private static final int UPGRADED_ONE_IN = 3;
     private static final int SPLIT_WINDOWS = 4;
     private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
@@ -133,8 +117,8 @@ public record Swarm(
      *
      * @param kinds that may come; how often is drawn for each, and it may be never
      */
-    public static Swarm draw(SplittableRandom random, List<Fault> kinds) {
-        Swarm usual = drawUsual(random, kinds);
+    public static Swarm draw(SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
+        Swarm usual = drawUsual(random, kinds, features);
         List<Fault> lots = new ArrayList<>(usual.lots);
         for (Fault kind : RARE) {
             if (random.nextInt(RARE_ONE_IN) == 0 && kinds.contains(kind)) {
@@ -145,7 +129,8 @@ public record Swarm(
     }
 
     /** The same without the rare kinds, which leave less room for those that show a planted bug. */
-    public static Swarm drawUsual(SplittableRandom random, List<Fault> kinds) {
+    public static Swarm drawUsual(
+            SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
         List<Fault> lots = new ArrayList<>();
         for (Fault kind : kinds) {
             int weight = weight(kind, random);
@@ -170,12 +155,9 @@ public record Swarm(
         long everyNanosMax = (400 + random.nextLong(3_000)) * MILLIS;
         int shards = 1 + random.nextInt(2);
         int partitions = random.nextInt(WIDE_ONE_IN) == 0 ? 8 + random.nextInt(WIDE_MORE_MAX) : 0;
-        boolean indexed = random.nextInt(INDEXED_ONE_IN) == 0;
+
         Limits limits = limits(random);
-        boolean transacted = random.nextInt(TRANSACTED_ONE_IN) == 0;
         boolean sharesNews = random.nextBoolean();
-        boolean streamed = random.nextInt(STREAMED_ONE_IN) == 0;
-        boolean moving = random.nextInt(MOVING_ONE_IN) == 0;
         boolean rolling = random.nextInt(ROLLING_ONE_IN) == 0;
         long shardMillis =
                 rolling
@@ -202,21 +184,16 @@ public record Swarm(
                 shards,
                 partitions,
                 bulk,
-                indexed,
-                transacted,
-                streamed,
-                moving,
+                features.contains(Feature.INDEXES),
                 rolling,
                 specialized,
-                varied(usual, random),
-                random.nextInt(BACKLOGS_ONE_IN) == 0,
-                random.nextInt(EXPIRING_ONE_IN) == 0,
-                random.nextInt(UPGRADED_ONE_IN) == 0);
+                varied(usual, random, features.contains(Feature.SPLITS)),
+                random.nextInt(BACKLOGS_ONE_IN) == 0);
     }
 
     /**
      * The same for a large cluster, of which there are few histories: each tries every kind of
-     * fault that leaves all checks in force. All nodes store, and no operator moves them.
+     * fault that leaves all checks in force. All nodes store.
      *
      * @param kinds that may come
      */
@@ -225,18 +202,14 @@ public record Swarm(
         all.addAll(kinds);
         all.removeAll(List.of(Fault.DAMAGE, Fault.DRIFT));
         all.removeAll(RARE);
-        return withLots(all)
-                .withWidePartitions(0)
-                .withMoving(false)
-                .withSpecialized(false)
-                .withExpiring(false)
-                .withUpgraded(false);
+        return withLots(all).withWidePartitions(0).withSpecialized(false);
     }
 
-    private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {
+    private static UsualConditions varied(
+            UsualConditions usual, SplittableRandom random, boolean splits) {
         UsualConditions copying =
                 random.nextInt(MANY_SNAPSHOTS_ONE_IN) == 0 ? usual.withManySnapshots() : usual;
-        return random.nextInt(SPLITTING_ONE_IN) == 0
+        return splits
                 ? copying.withSplits(
                         (1 + random.nextLong(SPLIT_WINDOWS)) * SPLIT_WINDOW_MILLIS * MILLIS)
                 : copying;

@@ -1,5 +1,6 @@
 package dev.stator.simulator.global;
 
+import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.OnDemandThroughput;
@@ -226,7 +227,8 @@ final class Clients {
                     ended.run();
                 },
                 error -> {
-                    if (error instanceof ApiError.ConditionalCheckFailed
+                    if (isThrottled(region, error)
+                            || error instanceof ApiError.ConditionalCheckFailed
                             || error instanceof ApiError.TransactionCanceled) {
                         sent.forEach(region.replica::refused);
                     } else if (hadTable && region.keepsTable()) {
@@ -240,6 +242,11 @@ final class Clients {
                 });
     }
 
+    private static boolean isThrottled(Region region, ApiError error) {
+        return region.checkers().throttling().isOn()
+                && !ThrottlingErrors.reasonsOf(error).isEmpty();
+    }
+
     /** Only the region's own faults excuse a failure; no other region and no link does. */
     private void checkFailure(Region region, String request, long calledNanos, ApiError error) {
         switch (error) {
@@ -248,7 +255,9 @@ final class Clients {
                     when message.contains(Messages.AHEAD_OF_THE_CLOCK)
                             && region.aheadMillisMax() > TimeUnit.MINUTES.toMillis(1) -> {}
             case ApiError.ServiceUnavailable _, ApiError.InternalServerError _ ->
-                    region.checkers.progress().requestFailed(request, calledNanos, error.message());
+                    region.checkers()
+                            .progress()
+                            .requestFailed(request, calledNanos, error.message());
             case ApiError.ResourceNotFound _ when !region.leasesHold() -> {}
             default -> violations.add("answers", request + " was answered with " + error);
         }

@@ -36,7 +36,7 @@ record Failbacks(
     }
 
     /** Once the clocks are right again, a later write must beat the region's own. */
-    void jumpClocks(Region victim) {
+    void jumpClocks(RemoteRegion victim) {
         victim.setClockErrors(TimeUnit.HOURS.toMillis(12));
         script.pass(2 * Script.SECOND);
         victim.setClockErrors(0);
@@ -93,10 +93,10 @@ record Failbacks(
     }
 
     /** The region loses writes that it has sent while no peer could call it. */
-    void restoreBehindOneWayLink(Region victim) {
+    void restoreBehindOneWayLink(RemoteRegion victim) {
         others(victim).forEach(other -> link.block(other, victim));
         script.pass(ProgressChecker.RECOVERY_NANOS);
-        Region.Copy copy = victim.copy();
+        RemoteRegion.Copy copy = victim.copy();
         Region peer = others(victim).getFirst();
         int admissions = tap.admissions(victim, peer);
         List<ReplicaLog.Row> rows = write(victim, "restored");
@@ -133,7 +133,7 @@ record Failbacks(
     }
 
     /** The copy must neither send its writes nor change a table of the others. */
-    void startSecondCluster(Region victim, PlantedBug bug) {
+    void startSecondCluster(RemoteRegion victim, PlantedBug bug) {
         SimulatedCluster copy = victim.copyAside();
         script.pass(LATER_NANOS);
         victim.startAside(

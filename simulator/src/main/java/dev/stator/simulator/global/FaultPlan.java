@@ -11,4 +11,8 @@ import java.util.List;
  * @param phaseNanos the length of each of the two phases with faults
  * @param strikesMax for each region, and for the link
  */
-public record FaultPlan(List<Fault> kinds, long phaseNanos, long strikesMax, PlantedBug bug) {}
+public record FaultPlan(List<Fault> kinds, long phaseNanos, long strikesMax, PlantedBug bug) {
+    FaultPlan of(List<Fault> others) {
+        return new FaultPlan(others, phaseNanos, strikesMax, bug);
+    }
+}

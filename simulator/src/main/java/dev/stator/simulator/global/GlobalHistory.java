@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.Item;
@@ -21,6 +22,9 @@ import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.RegionSetting;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.TriggerProcess;
+import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -28,6 +32,7 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.workload.ApiCalls;
 import dev.stator.simulator.workload.Embeddings;
 import dev.stator.simulator.workload.TableCreation;
+import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -42,7 +47,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One history of a global table. Clients write in all regions until the third step has ended.
+ * The history of a global table. Its steps run beside those of the {@link HomeRegion}, whose faults
+ * come in the first or the second of them. Clients write in all regions until the third has ended.
  *
  * <pre>
  * JOIN      under faults, a table with items gets a replica, and perhaps another
@@ -54,43 +60,52 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class GlobalHistory {
-    public static final long FIRST_SEED = 4_000_000;
-
-    private static final long SEEDS = 1_000_000;
-    private static final int LATER_ONE_IN = 11;
-    private static final List<String> NAMES = List.of("east", "west", "south");
+    private static final List<String> NAMES = List.of("east", "west");
     private static final long SHORT_RETENTION_MILLIS = 8_000;
+    private static final long STEPS_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
     private static final long SERVING_NANOS = 3 * Script.SECOND;
 
-    /** The seeds take them in turn, first with two regions and then with three. */
+    /** What happens to one of the regions, or to all. */
     public enum Incident {
         /** Tombstones are purged while clients write; a third replica is added only then. */
-        LATE_REPLICA,
+        LATE_REPLICA(FeatureLevel.GLOBAL_TABLES),
         /** A region is cut off for longer than the streams keep their records. */
-        AWAY,
+        AWAY(FeatureLevel.GLOBAL_TABLES),
         /** The operator removes a region that is cut off, and it returns. */
-        REMOVED,
-        DELETED,
-        DISASSOCIATED,
+        REMOVED(FeatureLevel.FAILBACK),
+        DELETED(FeatureLevel.GLOBAL_TABLES),
+        DISASSOCIATED(FeatureLevel.GLOBAL_TABLES),
         /** A region is restored from a copy of its disks that is seconds old. */
-        RECENT_COPY,
+        RECENT_COPY(FeatureLevel.FAILBACK),
         /** The same with a copy that has items whose tombstones are purged. */
-        OLD_COPY,
+        OLD_COPY(FeatureLevel.GLOBAL_TABLES),
         /**
          * All clocks of a region are half a day ahead for two seconds. A whole one would expire its
          * stream.
          */
-        CLOCK_JUMP,
+        CLOCK_JUMP(FeatureLevel.FAILBACK),
         /** Each region is asked at once to delete the replica of another. */
-        CROSSED_DELETIONS,
-        LARGE_CALLS_LOST,
+        CROSSED_DELETIONS(FeatureLevel.FAILBACK),
+        LARGE_CALLS_LOST(FeatureLevel.FAILBACK),
         /** A region is restored after its writes have reached peers that could not call it. */
-        ONE_WAY_COPY,
+        ONE_WAY_COPY(FeatureLevel.FAILBACK),
         /** A copy of a region runs beside it, with its link. */
-        SECOND_CLUSTER
+        SECOND_CLUSTER(FeatureLevel.FAILBACK);
+
+        /** The feature level from which on the manual says that regions cope with it. */
+        final int level;
+
+        Incident(int level) {
+            this.level = level;
+        }
+
+        boolean copiesDisks() {
+            return Set.of(RECENT_COPY, OLD_COPY, ONE_WAY_COPY, SECOND_CLUSTER).contains(this);
+        }
     }
 
     private final Simulation simulation;
+    private final RegionPlan drawn;
     private final FaultPlan plan;
     private final Incident incident;
     private final boolean hasVectors;
@@ -101,79 +116,101 @@ public final class GlobalHistory {
     private final LinkTap tap;
     private final SimulatedLink link;
     private final List<Region> regions = new ArrayList<>();
+    private final List<RemoteRegion> remotes = new ArrayList<>();
+    private final HomeRegion home;
     private final Operator operator;
-
     private long served;
+    private boolean mayStrikeHome;
+    private boolean isHomeCalm;
+    private boolean isAtRest;
 
-    public GlobalHistory(long seed, Simulation simulation, FaultPlan plan) {
-        int incidents = Incident.values().length;
-        this.simulation = simulation;
-        this.plan = plan;
-        this.hasVectors = Embeddings.areIn(seed);
-        this.incident = Incident.values()[(int) ((seed - FIRST_SEED) % incidents)];
+    /** Must be created before any node of the workload's cluster starts. */
+    public GlobalHistory(RegionPlan drawn, Workload atHome, boolean leasesHoldAtHome) {
+        this.simulation = atHome.cluster().simulation();
+        this.drawn = drawn;
+        this.plan = drawn.faults();
+        this.hasVectors = drawn.hasVectors();
+        this.incident = drawn.incident();
         this.random = simulation.split();
-        this.violations = new Violations(simulation);
-        this.script = new Script(simulation, violations);
+        this.violations = atHome.checkers().violations();
+        this.script = new Script(simulation, new Coroutine(simulation), violations);
         this.checker = new VersionChecker(simulation, violations);
         this.tap = new LinkTap(violations, checker, plan.bug());
         this.link = new SimulatedLink(simulation, plan, tap);
-        NAMES.subList(0, 2 + (int) ((seed - FIRST_SEED) / incidents % 2)).forEach(this::addRegion);
+        NAMES.subList(0, drawn.regions() - 1).forEach(this::addRemote);
+        String name = RegionSetting.ALONE.name();
+        this.home = new HomeRegion(script, atHome, checker.replicaIn(name), leasesHoldAtHome);
+        atHome.cluster().addTriggers(replicatorOf(name));
+        regions.addAll(remotes);
+        regions.add(drawn.homePlace(), home);
+        regions.forEach(link::connect);
+        if (!regions.stream().allMatch(Region::leasesHold)) {
+            tap.expectFindings(); // A leader without a valid lease may list old versions.
+        }
         this.operator = new Operator(script, tap, regions.getFirst());
         checker.knowClocks(() -> regions.stream().anyMatch(Region::wasAClockWrong));
     }
 
-    public static boolean has(long seed) {
-        return FIRST_SEED <= seed && (seed < FIRST_SEED + SEEDS || seed % LATER_ONE_IN == 0);
-    }
-
-    private void addRegion(String name) {
-        List<Fault> kinds = new ArrayList<>(plan.kinds());
-        if (incident == Incident.CLOCK_JUMP || incident == Incident.ONE_WAY_COPY) {
-            kinds.remove(Fault.JUMP); // Their checks go by the time.
-        }
-        if (Set.of(
-                        Incident.RECENT_COPY,
-                        Incident.OLD_COPY,
-                        Incident.ONE_WAY_COPY,
-                        Incident.SECOND_CLUSTER)
-                .contains(incident)) {
-            kinds.remove(Fault.DAMAGE); // A copy does not know which of its disks are damaged.
-        }
+    private void addRemote(String name) {
         long retentionMillis =
                 incident == Incident.AWAY
                         ? SHORT_RETENTION_MILLIS
                         : RegionSetting.ALONE.retentionMillis();
-        Region region =
-                new Region(
+        remotes.add(
+                new RemoteRegion(
                         script,
                         new RegionSetting(name, retentionMillis),
-                        new FaultPlan(kinds, plan.phaseNanos(), plan.strikesMax(), plan.bug()),
+                        drawn.faultsElsewhere(),
                         checker.replicaIn(name),
-                        process ->
-                                new ReplicatorProcess(process, simulation, plan.bug())
-                                        .host(link.endOf(name, name, process)));
-        regions.add(region);
-        link.connect(region);
-        if (!region.leasesHold()) {
-            tap.expectFindings(); // A leader without a valid lease may list old versions.
+                        replicatorOf(name)));
+    }
+
+    private TriggerProcess.Wiring replicatorOf(String region) {
+        return process ->
+                new ReplicatorProcess(process, simulation, plan.bug())
+                        .host(link.endOf(region, region, process));
+    }
+
+    /** Begins the steps, and runs the simulation until the home region's faults are due. */
+    public void runUntilFaultsAtHome() {
+        script.steps().start(this::runSteps);
+        simulation.runUntil(() -> mayStrikeHome, STEPS_NANOS_MAX);
+    }
+
+    /** Runs the simulation until the last step has ended. The home region must be calm. */
+    public void runToItsEnd() {
+        isHomeCalm = true;
+        simulation.runUntil(() -> !script.steps().isRunning(), STEPS_NANOS_MAX);
+        if (script.steps().isRunning() && !simulation.stopped()) {
+            violations.add("progress", "the steps of the regions do not end within an hour");
         }
     }
 
-    /** Runs it, and returns what the checkers have found. */
-    public List<Violation> run() {
-        try {
-            runSteps();
-        } catch (Script.Stopped _) {
-            simulation.note("the history ends early");
+    /** Returns the home region's replica, once nobody changes it any more. */
+    public Optional<TableDescriptor> tableAtRest() {
+        return isAtRest ? home.cluster().findTable(Region.TABLE) : Optional.empty();
+    }
+
+    /** Makes the table regional, so that the home region's replicator comes to rest. */
+    public void removeOtherRegions() {
+        if (isAtRest && !simulation.stopped()) {
+            script.steps().start(() -> operator.removeAllBut(home));
+            runToItsEnd();
         }
-        List<Violation> found = new ArrayList<>(violations.found());
-        regions.forEach(region -> found.addAll(region.checkers.violations().found()));
-        return found;
+    }
+
+    /** Must be called at the history's end, however it comes to that. */
+    public void abandon() {
+        script.steps().abandon();
     }
 
     private void runSteps() {
         simulation.note("start of %d regions, for %s".formatted(regions.size(), incident));
-        regions.forEach(Region::start);
+        remotes.forEach(RemoteRegion::start);
+        if (drawn.homeLevel() < FeatureLevel.GLOBAL_TABLES) {
+            mayStrikeHome = true;
+            awaitLevel(FeatureLevel.GLOBAL_TABLES);
+        }
         Clients clients = new Clients(script, createTable().key(), hasVectors);
         clients.start(regions);
         CaughtUpChecker claims = new CaughtUpChecker(simulation, regions);
@@ -181,13 +218,17 @@ public final class GlobalHistory {
         script.pass(2 * Script.SECOND);
 
         boolean waitsWithLast = incident == Incident.LATE_REPLICA && regions.size() > 2;
+        mayStrikeHome |= drawn.strikesHomeFirst();
         underFaults(() ->
                 regions.subList(1, regions.size() - (waitsWithLast ? 1 : 0))
                         .forEach(operator::add));
+        mayStrikeHome = true;
+        awaitLevel(incident.level);
         underFaults(() -> runIncident(new Failbacks(script, link, tap, clients, regions)));
 
-        regions.forEach(region -> region.checkers.progress().calm());
+        remotes.forEach(region -> region.checkers().progress().calm());
         script.pass(ProgressChecker.RECOVERY_NANOS + SERVING_NANOS);
+        script.until("the home region is calm", () -> isHomeCalm);
         link.reconnect();
         script.pass(SERVING_NANOS);
         clients.stop();
@@ -215,12 +256,20 @@ public final class GlobalHistory {
         regions.forEach(link::isolate); // No round ends any more, so the logs come to rest.
         regions.forEach(region -> new RegionReading(script, region).check());
         script.pass(0);
+        remotes.forEach(region -> region.cluster().nodes().forEach(SimulatedNode::destroy));
+        isAtRest = true;
+    }
+
+    private void awaitLevel(int level) {
+        script.until(
+                "feature level " + level + " is in force",
+                () -> home.cluster().versions().isInForce(level));
     }
 
     private TableDescriptor createTable() {
         Region first = regions.getFirst();
         script.pass(Script.SECOND);
-        first.ask(TableCreation.expiring(true), ApiResponse.class);
+        first.ask(TableCreation.expiring(Region.TABLE, true), ApiResponse.class);
         script.until(
                 "the table is ACTIVE",
                 () ->
@@ -247,7 +296,7 @@ public final class GlobalHistory {
 
     private void setFaults(boolean on) {
         simulation.note(on ? "faults begin" : "faults stop");
-        regions.forEach(region -> region.setFaults(on));
+        remotes.forEach(region -> region.setFaults(on));
         link.setFaults(on);
     }
 
@@ -255,6 +304,8 @@ public final class GlobalHistory {
 
     private void runIncident(Failbacks failbacks) {
         Region victim = operator.anyHolder();
+        // The checkers of the home region could not follow a log that goes back.
+        RemoteRegion remote = remotes.get(random.nextInt(remotes.size()));
         script.pass(random.nextLong(1 + plan.phaseNanos() / 4));
         switch (incident) {
             case LATE_REPLICA -> {
@@ -278,16 +329,16 @@ public final class GlobalHistory {
                 script.pass(random.nextLong(SERVING_NANOS));
                 operator.addAgain(victim);
             }
-            case CLOCK_JUMP -> failbacks.jumpClocks(victim);
+            case CLOCK_JUMP -> failbacks.jumpClocks(remote);
             case CROSSED_DELETIONS -> operator.crossDeletions().forEach(operator::addAgain);
             case LARGE_CALLS_LOST -> failbacks.loseLargeCalls();
-            case ONE_WAY_COPY -> failbacks.restoreBehindOneWayLink(victim);
-            case SECOND_CLUSTER -> failbacks.startSecondCluster(victim, plan.bug());
+            case ONE_WAY_COPY -> failbacks.restoreBehindOneWayLink(remote);
+            case SECOND_CLUSTER -> failbacks.startSecondCluster(remote, plan.bug());
             case RECENT_COPY ->
-                    restore(victim, () -> script.pass(random.nextLong(2 * SERVING_NANOS)));
+                    restore(remote, () -> script.pass(random.nextLong(2 * SERVING_NANOS)));
             case OLD_COPY ->
                     restore(
-                            victim,
+                            remote,
                             () -> {
                                 script.pass(SERVING_NANOS);
                                 awaitPurges();
@@ -296,8 +347,8 @@ public final class GlobalHistory {
     }
 
     /** A restored region catches up, or it is reported; then the operator adds it anew. */
-    private void restore(Region victim, Runnable meanwhile) {
-        Region.Copy copy = victim.copy();
+    private void restore(RemoteRegion victim, Runnable meanwhile) {
+        RemoteRegion.Copy copy = victim.copy();
         meanwhile.run();
         long round = regions.stream().mapToLong(GlobalHistory::roundOf).max().orElseThrow();
         tap.expectFindings(); // It has lost writes, and may give a version to a second write.
@@ -457,24 +508,29 @@ public final class GlobalHistory {
 
     // ---- For the verdict
 
-    public Map<Fault, Long> faults() {
+    public List<Violation> violationsElsewhere() {
+        return remotes.stream()
+                .flatMap(region -> region.checkers().violations().found().stream())
+                .toList();
+    }
+
+    public Map<Fault, Long> faultsElsewhere() {
         Map<Fault, Long> all = new EnumMap<>(Fault.class);
-        regions.stream()
+        remotes.stream()
                 .flatMap(region -> region.faults().stream())
                 .forEach(counts ->
                         counts.forEach((kind, count) -> all.merge(kind, count, Long::sum)));
         return all;
     }
 
-    public List<String> summary() {
-        return List.of(
-                "regions    %d, with the incident %s".formatted(regions.size(), incident),
-                "faults     " + faults(),
-                "checked    %d requests served, %d versions, %d calls between regions, %d tombstones purged"
-                        .formatted(
-                                served,
-                                checker.versions(),
-                                link.calls(),
-                                simulation.events().times(RareEvent.TOMBSTONE_PURGED)));
+    public String summary() {
+        return "regions    %d, with the incident %s: %d requests served, %d versions, %d calls between regions, %d tombstones purged"
+                .formatted(
+                        regions.size(),
+                        incident,
+                        served,
+                        checker.versions(),
+                        link.calls(),
+                        simulation.events().times(RareEvent.TOMBSTONE_PURGED));
     }
 }

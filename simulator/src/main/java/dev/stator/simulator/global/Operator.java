@@ -13,6 +13,7 @@ import dev.stator.model.admin.RegionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -154,7 +155,17 @@ final class Operator {
     /** Removes a region for good, by a call in one of the others. */
     void remove(Region lost) {
         release(lost);
-        Region asked = anyHolder();
+        remove(lost, anyHolder());
+    }
+
+    /** The other regions are gone, and cannot be asked. */
+    void removeAllBut(Region survivor) {
+        List<Region> lost = holders.stream().filter(region -> !region.equals(survivor)).toList();
+        lost.forEach(this::release);
+        lost.forEach(region -> remove(region, survivor));
+    }
+
+    private void remove(Region lost, Region asked) {
         remover = asked;
         simulation.note("the operator removes %s in %s".formatted(lost.name, asked.name));
         insist(
@@ -247,7 +258,7 @@ final class Operator {
         if (gone.size() == all.size()) {
             script.violations()
                     .add("membership", "no replica is left, and nobody has deleted the table");
-            throw new Script.Stopped();
+            throw new Coroutine.Stopped();
         }
         holders.removeAll(gone);
         holders.forEach(region -> region.setKeepsTable(true));

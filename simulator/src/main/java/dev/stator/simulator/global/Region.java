@@ -1,178 +1,76 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.admin.OperatorResponse;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Envelope;
 import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.model.table.TableId;
-import dev.stator.replication.GroupId;
-import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
-import dev.stator.simulator.check.Guarantees;
 import dev.stator.simulator.cluster.ClientCall;
-import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.RegionSetting;
-import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.TriggerProcess;
-import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.fault.Fault;
-import dev.stator.simulator.fault.Nemesis;
-import dev.stator.simulator.fault.Swarm;
-import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.workload.ExpiringTable;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import dev.stator.simulator.engine.WallClock;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** One cluster of a history, with its faults and its own checkers. */
-final class Region {
-    static final String TABLE = ExpiringTable.NAME;
-
+/** One of the clusters that share the global table, as clients and operators reach it. */
+abstract sealed class Region permits HomeRegion, RemoteRegion {
+    static final String TABLE = "global";
     static final ApiRequest LISTING =
             new OperatorRequest(
                     Operation.LIST_REPLICATION,
                     new ReplicationCall.ListReplication(Optional.empty()));
 
-    private static final int NODES = 3;
-    private static final int PARTITIONS_MAX = 8;
-    private static final int JUMPING_ONE_IN = 5;
-
     final String name;
     final VersionChecker.Replica replica;
-    final Checkers checkers;
-
+    final Simulation simulation;
+    final SplittableRandom random;
     private final Script script;
-    private final Simulation simulation;
-    private final SplittableRandom random;
-    private final RegionSetting setting;
-    private final Swarm swarm;
-    private final long strikesMax;
-    private final TriggerProcess.Wiring wiring;
-    private final List<Nemesis> nemeses = new ArrayList<>();
-
-    private SimulatedCluster cluster;
-    private boolean hasFaults;
-    private boolean isRestored;
-    private boolean isRestoreKnown;
     private boolean keepsTable;
-    private long formerAheadMillisMax;
 
-    /** The disks of all nodes at one moment. */
-    record Copy(SimulatedCluster cluster, ReplicaLog log) {}
-
-    Region(
-            Script script,
-            RegionSetting setting,
-            FaultPlan plan,
-            VersionChecker.Replica replica,
-            TriggerProcess.Wiring wiring) {
+    Region(Script script, String name, VersionChecker.Replica replica) {
         this.script = script;
         this.simulation = script.simulation();
-        this.setting = setting;
-        this.name = setting.name();
+        this.name = name;
         this.replica = replica;
-        this.wiring = wiring;
-        this.strikesMax = plan.strikesMax();
         this.random = simulation.split();
-        this.swarm = draw(plan.kinds());
-        this.checkers = new Checkers(simulation, new Guarantees(simulation, leasesHold()));
-        UsualConditions usual = swarm.backlogs() ? swarm.usual().withBacklogs() : swarm.usual();
-        this.cluster =
-                new SimulatedCluster(
-                        simulation,
-                        new SimulatedCluster.Setup(
-                                NODES,
-                                0,
-                                false,
-                                swarm.shards(),
-                                Timing.DEFAULT,
-                                usual,
-                                PlantedBug.NONE),
-                        new Observer(false));
     }
 
-    /** Faults are rarer than in one cluster, since a round needs all regions to work. */
-    private Swarm draw(List<Fault> kinds) {
-        Swarm drawn = Swarm.draw(random.split(), kinds);
-        List<Fault> lots = new ArrayList<>(drawn.lots());
-        if (random.nextInt(JUMPING_ONE_IN) == 0 && kinds.contains(Fault.JUMP)) {
-            lots.addAll(List.of(Fault.JUMP, Fault.JUMP));
-        }
-        UsualConditions usual = drawn.usual().atHighestLevel();
-        return drawn.withLots(lots)
-                .withEveryNanosMax(2 * drawn.everyNanosMax())
-                .withUsual(random.nextInt(3) == 0 ? usual.withSplits(Script.SECOND) : usual);
-    }
+    abstract SimulatedCluster cluster();
 
-    void start() {
-        cluster.placeIn(setting);
-        cluster.addTriggers(wiring);
-        cluster.splitUpTo(PARTITIONS_MAX);
-        cluster.nodes().forEach(SimulatedNode::start);
-        nemeses.add(new Nemesis(cluster, swarm, strikesMax));
-    }
+    abstract Checkers checkers();
 
-    SimulatedCluster cluster() {
-        return cluster;
-    }
+    abstract boolean leasesHold();
 
-    void setFaults(boolean on) {
-        hasFaults = on;
-        if (on) {
-            nemeses.getLast().start(List.of());
-            if (swarm.brings(Fault.DAMAGE)) {
-                nemeses.getLast().damageChangeLogs();
-            }
-        } else {
-            nemeses.getLast().stop();
-        }
-    }
+    abstract boolean keepsStreams();
 
-    List<Map<Fault, Long>> faults() {
-        return nemeses.stream().map(Nemesis::counts).toList();
-    }
+    abstract boolean isRestored();
 
-    boolean leasesHold() {
-        return swarm.clocksWithinBound();
-    }
+    /** A restore that loses only the last seconds may go unnoticed until a verification. */
+    abstract boolean mayHideItsRestore();
 
-    boolean keepsStreams() {
-        return setting.retentionMillis() == RegionSetting.ALONE.retentionMillis();
+    private Stream<WallClock> clocks() {
+        return Stream.concat(cluster().nodes().stream(), cluster().apart().stream())
+                .map(SimulatedNode::wallClock);
     }
 
     boolean wasAClockWrong() {
-        return isRestored
-                || cluster.nodes().stream().anyMatch(node -> node.wallClock().hasJumped());
-    }
-
-    void setClockErrors(long millis) {
-        simulation.note("the wall clocks of %s are off by %d ms".formatted(name, millis));
-        cluster.nodes().forEach(node -> node.wallClock().setErrorMillis(millis));
+        return isRestored() || clocks().anyMatch(WallClock::hasJumped);
     }
 
     /** Returns how far any of its wall clocks has ever been ahead. */
     long aheadMillisMax() {
-        return cluster.nodes().stream()
-                .mapToLong(node -> node.wallClock().aheadMillisMax())
-                .reduce(formerAheadMillisMax, Math::max);
+        return clocks().mapToLong(WallClock::aheadMillisMax).reduce(0, Math::max);
     }
 
     /** Returns whether the table serves clients, and nobody has asked to delete it. */
@@ -184,58 +82,15 @@ final class Region {
         keepsTable = keeps;
     }
 
-    Copy copy() {
-        return new Copy(cluster.copy(), replica.log().copy());
-    }
-
-    /** Copies the disks for a second cluster, which no checker watches. */
-    SimulatedCluster copyAside() {
-        return cluster.copy(new Observer(true));
-    }
-
-    /** Starts a second cluster under this region's name. */
-    void startAside(SimulatedCluster copy, TriggerProcess.Wiring ofCopy) {
-        simulation.note("a copy of " + name + " starts beside it");
-        copy.placeIn(setting);
-        copy.addTriggers(ofCopy);
-        copy.nodes().forEach(SimulatedNode::start);
-    }
-
-    /** Replaces all machines by those of a copy. */
-    void restore(Copy copy) {
-        simulation.note(name + " is restored from a copy of its disks");
-        nemeses.getLast().stop();
-        cluster.nodes().forEach(SimulatedNode::destroy);
-        isRestored = true;
-        formerAheadMillisMax = aheadMillisMax();
-        replica.replaceLog(copy.log());
-        cluster = copy.cluster();
-        start();
-        setFaults(hasFaults);
-    }
-
-    /** A restore that loses only the last seconds may go unnoticed until a verification. */
-    boolean mayHideItsRestore() {
-        return isRestored && !isRestoreKnown;
-    }
-
-    /** The peers will know of the writes that the next restore loses. */
-    void makeRestoreKnown() {
-        isRestoreKnown = true;
-    }
-
-    boolean isRestored() {
-        return isRestored;
-    }
-
     // ---- Requests
 
     /** Sends a request to any router that is up. */
     void send(ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
         ClientCall call = ClientCall.of(ClientCall.ACCOUNT, answered, failed);
-        int first = random.nextInt(NODES);
-        for (int i = 0; i < NODES; i++) {
-            if (cluster.nodes().get((first + i) % NODES).request(call, request)) {
+        List<SimulatedNode> nodes = cluster().nodes();
+        int first = random.nextInt(nodes.size());
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get((first + i) % nodes.size()).request(call, request)) {
                 return;
             }
         }
@@ -273,7 +128,8 @@ final class Region {
         return script.result(
                 name + " describes its table",
                 then -> {
-                    SimulatedNode node = cluster.nodes().get(random.nextInt(NODES));
+                    SimulatedNode node =
+                            cluster().nodes().get(random.nextInt(cluster().nodes().size()));
                     if (node.isRunning()) {
                         node.administer(
                                 new AdminRequest.DescribeTable(ClientCall.ACCOUNT, TABLE),
@@ -305,91 +161,5 @@ final class Region {
     static List<ReplicationCall.PeerRegion> peersIn(ApiResponse listing) {
         return ((ReplicationCall.Replication) ((OperatorResponse<?>) listing).answer())
                 .tables().stream().flatMap(table -> table.peers().stream()).toList();
-    }
-
-    /**
-     * Gives the items to the checker of versions, and all else to the checkers of a cluster. Those
-     * cannot follow a log that goes back, so they get only failures after a restore.
-     */
-    private final class Observer implements ClusterObserver {
-        private final boolean isAside;
-
-        Observer(boolean isAside) {
-            this.isAside = isAside;
-        }
-
-        private boolean isFollowed() {
-            return !isRestored && !isAside;
-        }
-
-        @Override
-        public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-            return isFollowed() ? checkers.watchesOf(node, shard) : List.of();
-        }
-
-        @Override
-        public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
-            if (!isAside) {
-                checkers.storageEvent(node, replicas);
-            }
-        }
-
-        @Override
-        public void sent(Envelope envelope) {
-            if (!isAside) {
-                checkers.sent(envelope);
-            }
-        }
-
-        @Override
-        public void applied(SimulatedNode node, StoreBatch batch) {
-            if (isFollowed()) {
-                batch.writes().stream()
-                        .filter(write -> StoreKey.isItem(write.key()))
-                        .forEach(write ->
-                                checkers.loads(
-                                        new TableId(ByteBuffer.wrap(write.key()).getLong())));
-                checkers.applied(node, batch);
-            }
-            if (!isAside) {
-                replica.log().applied(batch, replica);
-            }
-        }
-
-        @Override
-        public void repaired(SimulatedNode node, StoreBatch batch) {
-            if (isFollowed()) {
-                checkers.repaired(node, batch);
-            }
-        }
-
-        @Override
-        public void filled(SimulatedNode node, GroupId group) {
-            if (isFollowed()) {
-                checkers.filled(node, group);
-            }
-        }
-
-        @Override
-        public void crashed(SimulatedNode node) {
-            if (!isAside) {
-                checkers.crashed(node);
-            }
-        }
-
-        @Override
-        public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
-            checkers.replicaStopped(node, group, reason);
-        }
-
-        @Override
-        public void failed(SimulatedNode node, Throwable cause) {
-            checkers.failed(node, cause);
-        }
-
-        @Override
-        public void cannotStart(SimulatedNode node, Throwable cause) {
-            checkers.cannotStart(node, cause);
-        }
     }
 }

@@ -28,6 +28,7 @@ import dev.stator.simulator.check.ReplicasEqualChecker;
 import dev.stator.simulator.check.Search;
 import dev.stator.simulator.check.StreamChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.workload.Embeddings;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ record RegionReading(Script script, Region region) {
         Optional<TableDescriptor> table = region.table();
         if (table.isEmpty()) {
             script.violations().add("membership", region.name + " has lost its table");
-            throw new Script.Stopped();
+            throw new Coroutine.Stopped();
         }
         return table.get();
     }

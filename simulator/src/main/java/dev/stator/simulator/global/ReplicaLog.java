@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /** What one region's table has committed, as read from the batches that its stores are given. */
 final class ReplicaLog {
@@ -108,8 +109,12 @@ final class ReplicaLog {
                 .toList();
     }
 
-    /** Takes the batch if it is the first of its entry. */
-    void applied(StoreBatch batch, Listener listener) {
+    /**
+     * Takes the batch if it is the first of its entry.
+     *
+     * @param isOfTable whether a table's id is one that the global table has or had
+     */
+    void applied(StoreBatch batch, LongPredicate isOfTable, Listener listener) {
         long group = batch.groupId();
         if (group == GroupId.SYSTEM.value() || batch.appliedLsn() <= lsns.getOrDefault(group, 0L)) {
             return;
@@ -128,7 +133,9 @@ final class ReplicaLog {
         boolean isGlobal = globalGroups.contains(group);
         for (StoreWrite write : batch.writes()) {
             if (!StoreKey.isRow(write.key())) {
-                take(write, isGlobal, listener);
+                if (isOfTable.test(tableOf(write))) {
+                    take(write, isGlobal, listener);
+                }
             } else if (write instanceof StoreWrite.Put put
                     && Arrays.equals(put.key(), StoreKey.catalog(new GroupId(group)))) {
                 define(batch, put, listener);
@@ -163,9 +170,13 @@ final class ReplicaLog {
         }
     }
 
+    private static long tableOf(StoreWrite write) {
+        return ByteBuffer.wrap(write.key()).getLong() & TABLE_ID_MASK;
+    }
+
     private void take(StoreWrite write, boolean isGlobal, Listener listener) {
         long prefix = ByteBuffer.wrap(write.key()).getLong();
-        long table = prefix & TABLE_ID_MASK;
+        long table = tableOf(write);
         boolean isTombstone = prefix == StoreKey.tombstones(table);
         if (table <= formerTableId || !(isTombstone || StoreKey.isItem(write.key()))) {
             return;

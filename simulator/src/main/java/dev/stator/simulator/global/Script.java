@@ -1,6 +1,7 @@
 package dev.stator.simulator.global;
 
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Lets a history be written step by step: each method runs the simulation until its end. */
-record Script(Simulation simulation, Violations violations) {
+/** Lets a history be written step by step: each method waits for its end. */
+record Script(Simulation simulation, Coroutine steps, Violations violations) {
     static final long MILLIS = 1_000_000;
     static final long SECOND = 1_000 * MILLIS;
 
@@ -18,16 +19,8 @@ record Script(Simulation simulation, Violations violations) {
     private static final long WAIT_NANOS_MAX = 240 * SECOND;
     private static final long ANSWER_NANOS_MAX = 12 * SECOND;
 
-    /** Ends the steps once a checker has found a violation. */
-    static final class Stopped extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
-
     void pass(long nanos) {
-        simulation.runFor(nanos);
-        if (simulation.stopped()) {
-            throw new Stopped();
-        }
+        steps.pass(nanos);
     }
 
     void until(String what, BooleanSupplier holds) {

@@ -1,5 +1,6 @@
 package dev.stator.simulator.global;
 
+import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.operations.context.Peers;
 import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.core.operations.global.PeerResponse;
@@ -285,9 +286,20 @@ final class SimulatedLink {
                             && verdict == PeerAnswer.Verdict.RESTORED) {
                         simulation.happened(RareEvent.RESTORE_TOLD);
                     }
+                    if (region instanceof HomeRegion && call instanceof PeerCall.ApplyWrites) {
+                        simulation.happened(RareEvent.WRITES_REPLICATED);
+                    }
                     answer.accept(LinkCodec.encode(given));
                 },
                 error -> {
+                    if (!ThrottlingErrors.reasonsOf(error).isEmpty()) {
+                        region.checkers()
+                                .violations()
+                                .add(
+                                        "throttling",
+                                        "replicated writes are never throttled, but %s answers %s"
+                                                .formatted(region.name, error));
+                    }
                     if (error.equals(PeerCall.ApplyWrites.OUTDATED_ROUND)) {
                         simulation.happened(RareEvent.LATE_WRITES_FENCED);
                     }

@@ -1,6 +1,8 @@
 package dev.stator.simulator.plant;
 
 import dev.stator.replication.Timing;
+import dev.stator.simulator.feature.Feature;
+import java.util.List;
 
 /**
  * A mistake that the simulated cluster makes on purpose, to show that the checkers would catch it.
@@ -104,15 +106,47 @@ public enum PlantedBug {
         return this == EVALUATE_ON_OLD_IMAGE;
     }
 
-    /** Whether the mistake shows only in the streams of tables. */
-    public boolean needsStreams() {
-        return this == FORGET_LOST_CHANGES
-                || this == FORGET_CHANGES_OF_OTHERS
-                || this == SKIP_HEALED_RECORD
-                || this == TRUST_SHORT_CHANGE_LOG
-                || this == SKIP_RECORDS_AT_SPLIT
-                || needsTriggers()
-                || needsRollOver();
+    /** Returns the features without which the mistake does not show. */
+    public List<Feature> needs() {
+        return switch (this) {
+            case FORGET_PREPARED, READ_IN_ONE_ROUND -> List.of(Feature.TRANSACTIONS);
+            case FORGET_LOST_CHANGES,
+                    SKIP_HEALED_RECORD,
+                    TRUST_SHORT_CHANGE_LOG,
+                    END_SHARDS_EARLY ->
+                    List.of(Feature.STREAMS);
+            case FORGET_CHANGES_OF_OTHERS -> List.of(Feature.STREAMS, Feature.MEMBERS);
+            case SWAP_IN_ONE_STEP, VOTE_THOUGH_REMOVED, COUNT_FORMER_MEMBERS ->
+                    List.of(Feature.MEMBERS);
+            case FORGET_SHARD_PARENTS,
+                    END_UNKNOWN_SHARD,
+                    FAILURE_AS_SUCCESS,
+                    UNSTARTED_AS_FAILURE ->
+                    List.of(Feature.TRIGGERS);
+            case APPLY_OUT_OF_RANGE, SERVE_FROM_BOTH_HALVES -> List.of(Feature.SPLITS);
+            case SKIP_RECORDS_AT_SPLIT, REPEAT_RECORDS_AT_SPLIT ->
+                    List.of(Feature.SPLITS, Feature.STREAMS);
+            case SKIP_SWEEP, SKIP_INDEX_CHANGE -> List.of(Feature.INDEXES);
+            case KEEP_STALE_VECTORS -> List.of(Feature.VECTORS);
+            case RUN_AHEAD_OF_LEVEL -> List.of(Feature.UPGRADE, Feature.INDEXES);
+            case SEND_TO_OLDER_NODE, RAISE_LEVEL_ALONE -> List.of(Feature.UPGRADE);
+            case SETTLE_ABOVE_PREPARED -> List.of(Feature.ARCHIVE, Feature.TRANSACTIONS);
+            case BASE_SKIPS_ITEM, LOAD_SKIPS_ITEM -> List.of(Feature.ARCHIVE);
+            case DELETE_DOUBTED_OBJECT, HIDE_LOST_BACKUPS, HIDE_LOST_WINDOWS ->
+                    List.of(Feature.RECOVERY);
+            case EXPIRE_RENEWED_ITEM, FORGET_FOUND_EXPIRIES, KEEP_OLD_EXPIRIES ->
+                    List.of(Feature.EXPIRY);
+            case PASS_THE_FENCE,
+                    PURGE_EARLY,
+                    DROP_UNCHANGED_WRITES,
+                    HIDE_TRIMMED_RECORDS,
+                    EXPIRE_WITH_NEW_VERSION,
+                    ADMIT_ANY_TERM,
+                    OVERSTATE_ARRIVALS,
+                    SILENCE_AS_REMOVAL ->
+                    List.of(Feature.REGIONS);
+            default -> List.of();
+        };
     }
 
     /** Whether the mistake shows only where shards of streams end while clients write. */
@@ -120,67 +154,6 @@ public enum PlantedBug {
         return this == END_SHARDS_EARLY
                 || this == REPEAT_RECORDS_AT_SPLIT
                 || this == FORGET_SHARD_PARENTS;
-    }
-
-    /** Whether the mistake shows only in what functions are given. */
-    public boolean needsTriggers() {
-        return this == FORGET_SHARD_PARENTS
-                || this == END_UNKNOWN_SHARD
-                || this == FAILURE_AS_SUCCESS
-                || this == UNSTARTED_AS_FAILURE;
-    }
-
-    /** Whether the mistake shows only where partitions are split. */
-    public boolean needsSplits() {
-        return switch (this) {
-            case APPLY_OUT_OF_RANGE,
-                    SERVE_FROM_BOTH_HALVES,
-                    SKIP_RECORDS_AT_SPLIT,
-                    REPEAT_RECORDS_AT_SPLIT ->
-                    true;
-            default -> false;
-        };
-    }
-
-    /** Whether the mistake shows only in global indexes. */
-    public boolean needsIndexes() {
-        return this == SKIP_SWEEP || this == SKIP_INDEX_CHANGE || this == RUN_AHEAD_OF_LEVEL;
-    }
-
-    /** Whether the mistake shows only while a cluster is upgraded. */
-    public boolean needsUpgrade() {
-        return this == RUN_AHEAD_OF_LEVEL
-                || this == SEND_TO_OLDER_NODE
-                || this == RAISE_LEVEL_ALONE;
-    }
-
-    /** Whether the mistake shows only in the archive or in restores. */
-    public boolean needsArchive() {
-        return this == SETTLE_ABOVE_PREPARED || this == BASE_SKIPS_ITEM || this == LOAD_SKIPS_ITEM;
-    }
-
-    /** Whether the mistake shows only where items expire. */
-    public boolean needsExpiry() {
-        return this == EXPIRE_RENEWED_ITEM
-                || this == FORGET_FOUND_EXPIRIES
-                || this == KEEP_OLD_EXPIRIES;
-    }
-
-    /** Whether the mistake shows only where snapshots are sent while clients write. */
-    public boolean needsSnapshots() {
-        return this == SNAPSHOT_AHEAD_OF_POSITION || this == RESUME_ANOTHER_SNAPSHOT;
-    }
-
-    /** Whether the mistake shows only where replicas move between nodes. */
-    public boolean needsMoves() {
-        return switch (this) {
-            case FORGET_CHANGES_OF_OTHERS,
-                    SWAP_IN_ONE_STEP,
-                    VOTE_THOUGH_REMOVED,
-                    COUNT_FORMER_MEMBERS ->
-                    true;
-            default -> false;
-        };
     }
 
     /** What sits at the ports of a shard that makes this mistake. */

@@ -9,6 +9,7 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.simulator.feature.Feature;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class WrongArchives {
      * @param laggedMicros the node's clock less the settle lag
      */
     public static SpoolIntake plant(PlantedBug bug, SpoolIntake spool, LongSupplier laggedMicros) {
-        return bug.needsArchive() ? new Intake(bug, spool, laggedMicros) : spool;
+        return bug.needs().contains(Feature.ARCHIVE) ? new Intake(bug, spool, laggedMicros) : spool;
     }
 
     /** Returns the rows that a loader with this bug sends of a batch. */

@@ -19,29 +19,14 @@ import dev.stator.storage.archive.objects.ArchiveKey;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 
-/**
- * The history of a small cluster over days or weeks, with a few {@link Incident}s. Consecutive
- * seeds begin with one kind after the other.
- */
+/** The history of a small cluster over days or weeks, with a few {@link Incident}s. */
 public final class RecoveryHistory {
-    public static final long FIRST_SEED = 3_000_000;
-
-    private static final long SEEDS = 1_000_000;
-
-    /** A long run begins at a far higher seed, and is to have these histories too. */
-    private static final int LATER_ONE_IN = 7;
-
     private static final List<Incident> KINDS = List.of(Incident.values());
-
-    /** Lower seeds lack these kinds, so that they keep their histories. */
-    private static final long RUN_BEHIND_FROM = FIRST_SEED + 170;
-
-    private static final long RUN_AHEAD_FROM = FIRST_SEED + 300;
     private static final int INCIDENTS = 3;
     private static final int NODES = 3;
     private static final int TABLES = 2;
@@ -49,45 +34,22 @@ public final class RecoveryHistory {
     /** The writes of an outage overflow it. */
     private static final long SMALL_SPOOL_BYTES = 200_000;
 
-    private final long seed;
+    private final Optional<Incident> first;
+    private final boolean splits;
     private final Simulation simulation;
     private final SplittableRandom random;
     private final Violations violations;
     private final List<Incident> begun = new ArrayList<>();
 
-    public RecoveryHistory(long seed, Simulation simulation) {
-        this.seed = seed;
+    /**
+     * @param first empty where the seed decides
+     */
+    public RecoveryHistory(Simulation simulation, Optional<Incident> first, boolean splits) {
+        this.first = first;
+        this.splits = splits;
         this.simulation = simulation;
         this.random = simulation.split();
         this.violations = new Violations(simulation);
-    }
-
-    public static boolean has(long seed) {
-        return FIRST_SEED <= seed && (seed < FIRST_SEED + SEEDS || seed % LATER_ONE_IN == 0);
-    }
-
-    /** Returns one of the seeds that begin with an incident; rounds count from zero. */
-    public static long seedOf(Incident first, long round) {
-        return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .filter(seed -> firstOf(seed) == first)
-                .skip(round)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static List<Incident> kindsOf(long seed) {
-        return seed >= RUN_AHEAD_FROM
-                ? KINDS
-                : KINDS.subList(
-                        0,
-                        KINDS.indexOf(
-                                seed >= RUN_BEHIND_FROM
-                                        ? Incident.RUN_AHEAD
-                                        : Incident.RUN_BEHIND));
-    }
-
-    private static Incident firstOf(long seed) {
-        return kindsOf(seed).get(Math.floorMod(seed - FIRST_SEED, kindsOf(seed).size()));
     }
 
     /** Returns the incidents that have begun. */
@@ -98,8 +60,7 @@ public final class RecoveryHistory {
     /** Runs the history to its end or its first violation. */
     public List<Violation> run(PlantedBug bug, long incidentsMax) {
         UsualConditions calm = UsualConditions.CALM.withBacklogs();
-        UsualConditions usual =
-                random.nextInt(4) == 0 ? calm.withSplits(TimeUnit.SECONDS.toNanos(5)) : calm;
+        UsualConditions usual = splits ? calm.withSplits(TimeUnit.SECONDS.toNanos(5)) : calm;
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(NODES, 0, false, 1, Timing.DEFAULT, usual, bug);
         Site site =
@@ -115,9 +76,8 @@ public final class RecoveryHistory {
             }
             Incidents incidents = new Incidents(site);
             while (begun.size() < Math.min(INCIDENTS, incidentsMax)) {
-                List<Incident> kinds = kindsOf(seed);
-                begun.add(
-                        begun.isEmpty() ? firstOf(seed) : kinds.get(random.nextInt(kinds.size())));
+                Incident drawn = KINDS.get(random.nextInt(KINDS.size()));
+                begun.add(begun.isEmpty() ? first.orElse(drawn) : drawn);
                 incidents = incidents.run(begun.getLast());
             }
         } catch (BrokenPromise e) {

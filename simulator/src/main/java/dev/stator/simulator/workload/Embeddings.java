@@ -43,11 +43,6 @@ public final class Embeddings {
 
     private Embeddings() {}
 
-    /** Returns whether the history of this seed has vector indexes. */
-    public static boolean areIn(long seed) {
-        return seed % 100 >= 55 && seed % 100 < 75;
-    }
-
     /** Returns a request for a table with indexes of this kind and the next. */
     static ApiRequest tableCreation(String table, int kind) {
         return TableCreation.builder(table, true, false)

@@ -114,7 +114,7 @@ public final class RestoreClient {
         stoppedMillis = WallClock.trueMillis(simulation);
         waitsForEnd = restoresAll;
         if (restoresAll) {
-            last.addAll(sources);
+            last.addAll(sources());
             backups.stream()
                     .filter(backup -> backup.calledNanos.isPresent())
                     .forEach(lastBackups::add);
@@ -128,6 +128,14 @@ public final class RestoreClient {
 
     public boolean hasEnabled(long table) {
         return enabled.contains(table);
+    }
+
+    private List<SimulatedTable> sources() {
+        return Stream.concat(sources.stream(), workload.globalTable().stream()).toList();
+    }
+
+    private SimulatedTable anySource() {
+        return sources().get(random.nextInt(sources().size()));
     }
 
     private void later(Runnable step) {
@@ -160,13 +168,13 @@ public final class RestoreClient {
             return;
         }
         Optional<SimulatedTable> disabled =
-                sources.stream()
+                sources().stream()
                         .filter(each -> !hasEnabled(each.descriptor().id().value()))
                         .findFirst();
         if (disabled.isPresent()) {
             enable(disabled.get());
         } else {
-            choose(isLast ? last.getFirst() : sources.get(random.nextInt(sources.size())), isLast);
+            choose(isLast ? last.getFirst() : anySource(), isLast);
         }
     }
 
@@ -177,7 +185,7 @@ public final class RestoreClient {
         } else if (backups.size() > random.nextInt(BACKUPS_MAX)) {
             restore(backups.get(random.nextInt(backups.size())));
         } else {
-            backUp(sources.get(random.nextInt(sources.size())));
+            backUp(anySource());
         }
     }
 
@@ -346,6 +354,9 @@ public final class RestoreClient {
 
         private void restored(DescribeTableRequest.Response told, List<Item> items) {
             simulation.happened(RareEvent.TABLE_RESTORED);
+            if (!sources.contains(source)) {
+                simulation.happened(RareEvent.GLOBAL_TABLE_RESTORED);
+            }
             boolean hasAccounts = source.name().equals(Accounts.TABLE);
             backup.filter(_ -> areReadsCurrent()).ifPresent(known -> judge(known, items));
             // A system backup has the timestamps of a restored table, which the checker does not

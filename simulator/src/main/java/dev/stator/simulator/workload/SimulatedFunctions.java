@@ -184,7 +184,10 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             return record -> {
                 StreamRecord.Images images = record.change().images();
                 ItemKey key = ItemForm.key(mapping.stream().tableName(), images.keys());
-                return checker.find(workload.tableOf(key).storeKey(key), images)
+                return checker.find(
+                                workload.tableOf(key).storeKey(key),
+                                record.change().sequenceNumber(),
+                                images)
                         .filter(Change::passesFilter)
                         .map(change -> {
                             BinaryWriter writer = new BinaryWriter();
@@ -215,6 +218,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             }
             Call call = new Call(id, mapping, changesOf(records), simulation.nowNanos());
             checker.began(call, concurrency);
+            simulation.happened(RareEvent.FUNCTION_CALLED);
+            if (workload.globalTable()
+                    .filter(table -> table.name().equals(mapping.uuid()))
+                    .isPresent()) {
+                simulation.happened(RareEvent.GLOBAL_TABLE_TRIGGERED);
+            }
             if (records.size() % 2 == 1) {
                 process.execute(sent);
             }

@@ -66,8 +66,8 @@ public final class TableCreation {
         return builder(name, sorted, streamed).billingMode(BillingMode.PAY_PER_REQUEST).build();
     }
 
-    /** The table whose items are to expire. */
-    public static ApiRequest expiring(boolean streamed) {
+    /** A table whose items are to expire. */
+    public static ApiRequest expiring(String name, boolean streamed) {
         IndexProjection all =
                 new IndexProjection(Optional.of(ProjectionType.ALL), Optional.empty());
         List<KeySchemaElement> byTime =
@@ -76,7 +76,7 @@ public final class TableCreation {
                         new KeySchemaElement(ItemForm.COUNT, KeyType.RANGE));
         List<KeySchemaElement> byValue =
                 List.of(new KeySchemaElement(ItemForm.VALUE, KeyType.HASH));
-        return builder(ExpiringTable.NAME, true, streamed)
+        return builder(name, true, streamed)
                 .attributeDefinitions(
                         List.of(
                                 new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S),

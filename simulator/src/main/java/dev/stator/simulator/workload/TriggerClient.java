@@ -21,6 +21,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -29,8 +30,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Creates a mapping for each of two tables, and changes their settings and functions while faults
- * come. At the end it enables them, awaits their last records, and deletes them.
+ * Creates a mapping for each of two tables, and for a global one, and changes their settings and
+ * functions while faults come. At the end it enables them, awaits their last records, and deletes
+ * them.
  */
 public final class TriggerClient {
     private static final List<String> TABLES = List.of("accounts", "orders");
@@ -74,8 +76,18 @@ public final class TriggerClient {
             }
         }
         owners.forEach(Owner::awaitStream);
+        awaitGlobalTable();
         if (workload.cluster().versions().isInForce(FeatureLevel.TRIGGERS)) {
             await(() -> all(owner -> owner.progress.appliedRevision() > 0), "no mapping starts");
+        }
+    }
+
+    private void awaitGlobalTable() {
+        if (workload.globalTable().isPresent()) {
+            owners.add(new Owner(workload.globalTable().get()));
+            owners.getLast().mapFromItsStart();
+        } else if (phase == Phase.CHANGING) {
+            simulation.after(LOOK_NANOS, this::awaitGlobalTable);
         }
     }
 
@@ -137,7 +149,8 @@ public final class TriggerClient {
     /** Looks after the mapping of one table, which is named like it. */
     private final class Owner {
         private final String uuid;
-        private final StartingPosition start =
+        private final SimulatedTable source;
+        private StartingPosition start =
                 random.nextBoolean() ? StartingPosition.LATEST : StartingPosition.TRIM_HORIZON;
         private MappingProgress progress = MappingProgress.NONE;
         private String label = "";
@@ -150,7 +163,16 @@ public final class TriggerClient {
 
         Owner(SimulatedTable of) {
             uuid = of.name();
+            source = of;
             checker.watch(uuid, of.descriptor().id());
+        }
+
+        /** Its table has a stream since its creation, and may be deleted while it is read. */
+        void mapFromItsStart() {
+            start = StartingPosition.TRIM_HORIZON;
+            checker.owesAll(uuid);
+            label = Objects.requireNonNull(source.descriptor().settings().stream()).label();
+            look();
         }
 
         void awaitStream() {

@@ -11,6 +11,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.simulator.check.Search;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.Iterator;
 import java.util.List;
@@ -143,11 +144,14 @@ public final class VectorClient {
         connection.send(
                 "search",
                 search.request(table),
-                end ->
-                        checked.accept(
-                                end instanceof Connection.End.Served(SearchVectorsResponse answer)
-                                        ? Optional.of(answer)
-                                        : Optional.empty()));
+                end -> {
+                    if (end instanceof Connection.End.Served(SearchVectorsResponse answer)) {
+                        simulation.happened(RareEvent.VECTORS_SEARCHED);
+                        checked.accept(Optional.of(answer));
+                    } else {
+                        checked.accept(Optional.empty());
+                    }
+                });
     }
 
     /** Runs the simulation until searches agree with the table, or for too long. */

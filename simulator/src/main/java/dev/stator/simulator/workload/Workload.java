@@ -7,6 +7,7 @@ import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Sighting;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.LeaseReadChecker;
@@ -67,6 +68,7 @@ public final class Workload {
 
     private Optional<ExpiringTable> expiring = Optional.empty();
     private Optional<LateStreams> lateStreams = Optional.empty();
+    private Optional<SimulatedTable> global = Optional.empty();
     private final Set<String> ownNames = new HashSet<>();
     private long lastToken;
     private long lastNumber;
@@ -175,11 +177,26 @@ public final class Workload {
     /** Adds a table whose items expire, and its clients. */
     public void addExpiry() {
         expiring = Optional.of(new ExpiringTable(this));
-        create(ExpiringTable.NAME, TableCreation.expiring(streamed));
+        create(ExpiringTable.NAME, TableCreation.expiring(ExpiringTable.NAME, streamed));
     }
 
     public Optional<ExpiringTable> expiring() {
         return expiring;
+    }
+
+    /** The cluster has a replica of a global table, whose clients are not these. */
+    public void shareGlobalTable(TableDescriptor table) {
+        global = Optional.of(new SimulatedTable(table));
+        byName.put(table.name(), global.get());
+    }
+
+    /** That replica may be deleted from now on. */
+    public void releaseGlobalTable() {
+        global = Optional.empty();
+    }
+
+    Optional<SimulatedTable> globalTable() {
+        return global;
     }
 
     /** Walks all indexes, now that all is quiet. */
@@ -320,11 +337,11 @@ public final class Workload {
         return running;
     }
 
-    SimulatedCluster cluster() {
+    public SimulatedCluster cluster() {
         return cluster;
     }
 
-    Checkers checkers() {
+    public Checkers checkers() {
         return checkers;
     }
 

@@ -1,0 +1,235 @@
+package dev.stator.simulator;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.Member;
+import dev.stator.simulator.check.AtRestChecker;
+import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.HealedRecordsChecker;
+import dev.stator.simulator.check.LocalIndexChecker;
+import dev.stator.simulator.check.PreparedItemsChecker;
+import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.ReplicasEqualChecker;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.feature.Feature;
+import dev.stator.simulator.global.GlobalHistory;
+import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.workload.ExpiringTable;
+import dev.stator.simulator.workload.FinalReading;
+import dev.stator.simulator.workload.IndexClient;
+import dev.stator.simulator.workload.StreamReading;
+import dev.stator.simulator.workload.TriggerClient;
+import dev.stator.simulator.workload.VectorClient;
+import dev.stator.simulator.workload.Workload;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** The end of a history, once its clients have stopped. */
+final class ChecksAtRest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long QUIET_NANOS_MAX = 20 * SECOND;
+    private static final long READING_NANOS_MAX = 120 * SECOND;
+
+    /** Until the last transaction of somebody who is gone is found and ended. */
+    private static final long ENDING_NANOS_MAX = 180 * SECOND;
+
+    /** Until nothing moves any more, and what is left of faults and dropped tables is gone. */
+    private static final long SETTLING_NANOS_MAX = 90 * SECOND;
+
+    private static final int WAITS_BESIDE_MOVES_MAX = 10;
+    private static final int DISKS_REPLACED_ONE_IN = 2;
+
+    private final Mixture mixture;
+    private final Simulation simulation;
+    private final SimulatedCluster cluster;
+    private final Checkers checkers;
+    private final Workload workload;
+
+    ChecksAtRest(Mixture mixture) {
+        this.mixture = mixture;
+        this.simulation = mixture.simulation;
+        this.cluster = mixture.cluster;
+        this.checkers = mixture.checkers;
+        this.workload = mixture.workload;
+    }
+
+    void run() {
+        for (Runnable step :
+                List.<Runnable>of(
+                        this::readEverything,
+                        this::compareReplicas,
+                        this::checkHealedRecords,
+                        this::loseRecords)) {
+            if (!simulation.stopped()) {
+                step.run();
+            }
+        }
+        mixture.large.ifPresent(LargeCluster::measureRest);
+        checkers.checkLinearizability();
+        if (mixture.has(Feature.TRANSACTIONS) && !simulation.stopped()) {
+            workload.checkTransactions();
+        }
+    }
+
+    private List<ReplicaDescriptor> groups() {
+        return mixture.groups();
+    }
+
+    private void readEverything() {
+        FinalReading reading = workload.readEverything();
+        simulation.runUntil(reading::done, READING_NANOS_MAX);
+        if (!reading.done() && !simulation.stopped()) {
+            checkers.violations().add("progress", "the items cannot be read at the end");
+        }
+        mixture.throttling.ifPresent(ThrottledHistory::end);
+        mixture.vectors.ifPresent(VectorClient::checkAtRest);
+        List<IndexClient> walks = workload.walkIndexes();
+        simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
+        if (!walks.stream().allMatch(IndexClient::done)) {
+            checkers.indexes().atRest("an index that cannot be read", false);
+        }
+        simulation.runUntil(
+                () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
+        workload.expiring().ifPresent(ExpiringTable::awaitExpiries);
+        Optional<TriggerClient> mapped =
+                mixture.triggers.filter(_ -> cluster.versions().hasRisenTo(FeatureLevel.TRIGGERS));
+        mapped.ifPresent(TriggerClient::awaitEnabled);
+        readStreams(mixture.reader);
+        mapped.ifPresent(TriggerClient::finish);
+        mixture.archive.ifPresent(ArchivedHistory::restoreLast);
+        PreparedItemsChecker.held(cluster, groups())
+                .ifPresent(held -> checkers.violations().add("prepared items", held));
+        awaitReplicas();
+    }
+
+    private void compareReplicas() {
+        if (mixture.scrub.isPresent()) {
+            mixture.scrub.get().healWrongRow(groups());
+            awaitReplicas();
+        }
+        if (mixture.archive.isPresent()) {
+            mixture.archive.get().check(mixture.groupsOfItems());
+            awaitReplicas();
+        }
+        checkers.progress().checkCaughtUp(cluster, groups());
+        new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());
+        new LocalIndexChecker(checkers.violations()).check(cluster, groups());
+        mixture.regions.ifPresent(GlobalHistory::removeOtherRegions);
+        awaitBesideMoves(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
+        AtRestChecker.unsettled(cluster)
+                .ifPresent(what -> checkers.violations().add("at rest", what));
+    }
+
+    private void awaitReplicas() {
+        awaitBesideMoves(
+                () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
+    }
+
+    private boolean hasLevel(int level) {
+        return cluster.versions().hasRisenTo(level)
+                && cluster.setup().usual().snapshotLevel() >= level;
+    }
+
+    private boolean areAllNodesSound() {
+        return cluster.nodes().stream().allMatch(node -> node.isRunning() && !node.damaged());
+    }
+
+    private void checkHealedRecords() {
+        if (!mixture.has(Feature.STREAMS) || !hasLevel(FeatureLevel.HEALED_STREAMS)) {
+            return;
+        }
+        cluster.nodes().forEach(node -> node.changeFiles().reveal());
+        awaitBesideMoves(() -> HealedRecordsChecker.isHealed(cluster), QUIET_NANOS_MAX);
+        HealedRecordsChecker.check(cluster, checkers.violations());
+        boolean replacesDisks =
+                mixture.hasPlantedBug()
+                        ? mixture.options.bug() == PlantedBug.SKIP_HEALED_RECORD
+                        : mixture.random.nextInt(DISKS_REPLACED_ONE_IN) == 0
+                                && mixture.large.isEmpty()
+                                && !mixture.swarm.bulk();
+        if (replacesDisks && areAllNodesSound()) {
+            List.copyOf(cluster.nodes()).forEach(this::replaceDisk);
+            checkers.streams().readAgain();
+            readStreams(Optional.empty());
+        }
+    }
+
+    private void loseRecords() {
+        if ((!mixture.hasPlantedBug() || mixture.options.bug() == PlantedBug.END_UNKNOWN_SHARD)
+                && hasLevel(FeatureLevel.STREAM_ENDS)
+                && areAllNodesSound()) {
+            mixture.triggers.ifPresent(client -> client.loseRecords(this::isHealthy));
+        }
+    }
+
+    /** Replaces a disk, and waits no longer than an operator who asks for the cluster's health. */
+    private void replaceDisk(SimulatedNode node) {
+        if (simulation.stopped() || node.replicas().isEmpty()) {
+            return;
+        }
+        simulation.note(node.name() + " gets a new disk in its turn");
+        simulation.happened(RareEvent.DISK_REPLACED_IN_TURN);
+        node.crash(SimulatedNode.Crash.POWER);
+        node.wipe();
+        Invariants.check(node.replaceDisk(), "all other nodes run");
+        node.start();
+        awaitBesideMoves(
+                () -> node.isRunning() && isHealthy() && hasAllItsReplicas(node),
+                SETTLING_NANOS_MAX);
+        if (!simulation.stopped()) {
+            checkers.progress().checkCaughtUp(cluster, groups());
+            HealedRecordsChecker.check(cluster, checkers.violations());
+        }
+    }
+
+    /** Also those of the cluster's own tables, such as that of the triggers. */
+    private boolean hasAllItsReplicas(SimulatedNode node) {
+        Member member = new Member(node.id(), Member.Role.STORAGE);
+        return cluster.nodes().stream()
+                .flatMap(other -> other.replicas().stream())
+                .filter(replica -> replica.configuration().all().contains(member))
+                .allMatch(replica ->
+                        node.replica(replica.group()).filter(ReplicaStatus::whole).isPresent());
+    }
+
+    private boolean isHealthy() {
+        return HealedRecordsChecker.isHealed(cluster)
+                && ProgressChecker.unserved(cluster, groups()).isEmpty()
+                && ReplicasEqualChecker.lagging(cluster, groups()).isEmpty();
+    }
+
+    /** Replicas move at a bounded rate, so the time begins anew while members change. */
+    private void awaitBesideMoves(BooleanSupplier condition, long nanosMax) {
+        for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
+            long before = configurationLsns();
+            simulation.runUntil(condition, nanosMax);
+            if (simulation.stopped() || condition.getAsBoolean() || configurationLsns() == before) {
+                return;
+            }
+        }
+    }
+
+    private long configurationLsns() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .mapToLong(replica -> replica.configuration().lsn())
+                .sum();
+    }
+
+    private void readStreams(Optional<StreamReading> reader) {
+        if (mixture.has(Feature.STREAMS)) {
+            reader.ifPresent(StreamReading::finish);
+            StreamReading streams = reader.orElseGet(workload::readStreams);
+            simulation.runUntil(streams::done, READING_NANOS_MAX);
+            if (!streams.done()) {
+                checkers.streams().unreadable("a table");
+            }
+        }
+    }
+}

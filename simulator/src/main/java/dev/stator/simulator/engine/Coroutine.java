@@ -1,0 +1,88 @@
+package dev.stator.simulator.engine;
+
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps that wait for simulated time beside those that run the simulation. They have a thread for
+ * their stack, but run only within an event, while the simulation's thread stands still. So the
+ * history stays that of its seed.
+ */
+public final class Coroutine {
+    private final Simulation simulation;
+    private final Semaphore ownTurn = new Semaphore(0);
+    private final Semaphore turnOfEvents = new Semaphore(0);
+    private boolean isRunning;
+    private boolean isAbandoned;
+    private @Nullable Throwable failure;
+
+    /** Ends the steps once the history has ended. */
+    public static final class Stopped extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    public Coroutine(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** Runs the steps up to their first wait. {@link #abandon} must follow at some time. */
+    public void start(Runnable steps) {
+        isRunning = true;
+        Thread.ofPlatform().daemon().start(() -> run(steps));
+        resume();
+    }
+
+    private void run(Runnable steps) {
+        ownTurn.acquireUninterruptibly();
+        try {
+            steps.run();
+        } catch (Stopped _) {
+            simulation.note("the history ends early");
+        } catch (RuntimeException | Error e) {
+            failure = e;
+        } finally {
+            isRunning = false;
+            turnOfEvents.release();
+        }
+    }
+
+    private void resume() {
+        if (!isRunning) {
+            return;
+        }
+        ownTurn.release();
+        turnOfEvents.acquireUninterruptibly();
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        if (failure instanceof RuntimeException exception) {
+            throw exception;
+        }
+    }
+
+    /**
+     * Lets time pass. Only the steps may call it.
+     *
+     * @throws Stopped if the history has ended
+     */
+    public void pass(long nanos) {
+        if (!simulation.stopped() && !isAbandoned) {
+            simulation.after(nanos, this::resume);
+            turnOfEvents.release();
+            ownTurn.acquireUninterruptibly();
+        }
+        if (simulation.stopped() || isAbandoned) {
+            throw new Stopped();
+        }
+    }
+
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Ends the steps where they wait, and with them their thread. */
+    public void abandon() {
+        isAbandoned = true;
+        resume();
+    }
+}

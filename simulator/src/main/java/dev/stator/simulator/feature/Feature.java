@@ -1,0 +1,79 @@
+package dev.stator.simulator.feature;
+
+import dev.stator.simulator.engine.RareEvent;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** What a history may have. Each is drawn from the seed, independently of the others. */
+public enum Feature {
+    /** An archive in a failing object store, with backups and restores. */
+    ARCHIVE(3, RareEvent.ITEMS_RESTORED),
+    TRIGGERS(4, RareEvent.FUNCTION_CALLED),
+
+    /** One or two more clusters, which share a global table with this one. */
+    REGIONS(4, RareEvent.WRITES_REPLICATED),
+    VECTORS(4, RareEvent.VECTORS_SEARCHED),
+    THROTTLING(3, RareEvent.REQUEST_THROTTLED),
+    SCRUB(3, RareEvent.SCRUB_READ_RANGE),
+    SPLITS(3, RareEvent.SPLIT_MADE),
+
+    /** More nodes than a group has members, and an operator who adds, drains and removes them. */
+    MEMBERS(3, RareEvent.MEMBER_REMOVED),
+
+    /** The cluster begins with a released version, and is upgraded node by node. */
+    UPGRADE(5),
+
+    /** An upgrade, from the last release unless another is named, in which nodes go back. */
+    ROLLBACK(4, RareEvent.NODE_ROLLED_BACK),
+    INDEXES(4),
+    TRANSACTIONS(2),
+    STREAMS(6),
+    EXPIRY(4),
+
+    /** A history of days or weeks with incidents of the archive, in place of the usual one. */
+    RECOVERY(7);
+
+    private final int oneIn;
+    private final @Nullable RareEvent sign;
+
+    Feature(int oneIn) {
+        this(oneIn, null);
+    }
+
+    /**
+     * @param sign happens only while the feature is at work
+     */
+    Feature(int oneIn, @Nullable RareEvent sign) {
+        this.oneIn = oneIn;
+        this.sign = sign;
+    }
+
+    /** The draw depends on the name alone, so a new feature leaves the others as they are. */
+    boolean isDrawnBy(long seed) {
+        return new SplittableRandom(seed ^ ((long) name().hashCode() << Integer.SIZE))
+                        .nextInt(oneIn)
+                == 0;
+    }
+
+    /** Returns the feature that comes with this one. */
+    Optional<Feature> basis() {
+        return switch (this) {
+            case TRIGGERS -> Optional.of(STREAMS);
+            case ROLLBACK -> Optional.of(UPGRADE);
+            case RECOVERY -> Optional.of(ARCHIVE);
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns empty if the feature's pairs are not counted. */
+    Optional<RareEvent> sign() {
+        return Optional.ofNullable(sign);
+    }
+
+    /** As on the command line. */
+    public String optionName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

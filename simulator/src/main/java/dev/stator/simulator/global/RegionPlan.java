@@ -1,0 +1,60 @@
+package dev.stator.simulator.global;
+
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.global.GlobalHistory.Incident;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/**
+ * What a seed has drawn for its regions.
+ *
+ * @param homeLevel the feature level that the home region begins at
+ * @param homePlace the home region's place in the order in which the regions get the table
+ * @param strikesHomeFirst whether the home region's faults come while replicas are added, and not
+ *     during the incident
+ */
+public record RegionPlan(
+        Incident incident,
+        int regions,
+        FaultPlan faults,
+        int homeLevel,
+        int homePlace,
+        boolean strikesHomeFirst,
+        boolean hasVectors) {
+
+    public static RegionPlan draw(
+            SplittableRandom random,
+            Optional<Incident> given,
+            FaultPlan faults,
+            int homeLevel,
+            boolean hasVectors) {
+        Incident incident =
+                given.orElse(Incident.values()[random.nextInt(Incident.values().length)]);
+        int regions = 2 + random.nextInt(2);
+        int homePlace = random.nextInt(regions);
+        boolean isFirst = random.nextBoolean() || homeLevel < incident.level;
+        List<Fault> kinds = new ArrayList<>(faults.kinds());
+        if (incident == Incident.CLOCK_JUMP || incident == Incident.ONE_WAY_COPY) {
+            kinds.remove(Fault.JUMP); // Their checks go by the time.
+        }
+        return new RegionPlan(
+                incident, regions, faults.of(kinds), homeLevel, homePlace, isFirst, hasVectors);
+    }
+
+    /** A node that is lost would keep the level from rising, and the last steps need it. */
+    public List<Fault> faultsAtHome() {
+        return faultsWithoutDamageIf(homeLevel < FeatureLevel.HIGHEST);
+    }
+
+    /** A copy does not know which of its disks are damaged. */
+    FaultPlan faultsElsewhere() {
+        return faults.of(faultsWithoutDamageIf(incident.copiesDisks()));
+    }
+
+    private List<Fault> faultsWithoutDamageIf(boolean spares) {
+        return faults.kinds().stream().filter(kind -> !spares || kind != Fault.DAMAGE).toList();
+    }
+}
