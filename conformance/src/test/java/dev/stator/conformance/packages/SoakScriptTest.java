@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +28,7 @@ class SoakScriptTest {
             for word; do case $word in -Dtest=*) part=${word#*=} ;; esac; done
             echo "$part" >>target/calls
             [ ! -e "target/$part.sh" ] || . "./target/$part.sh"
+            echo "never met: ${unmet:-none}"
             echo "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"
             """;
 
@@ -128,17 +128,24 @@ class SoakScriptTest {
                                 .filter(call -> call.contains(".."))
                                 .flatMapToLong(SoakScriptTest::seedsOf)
                                 .toArray())
-                .isEqualTo(
-                        Stream.of(
-                                        "1..100",
-                                        "2000000..2000099",
-                                        "3000000..3000359",
-                                        "4000000..4000059")
-                                .flatMapToLong(SoakScriptTest::seedsOf)
-                                .toArray());
+                .isEqualTo(seedsOf("1..640").toArray());
         assertThat(soak(0, "status"))
                 .contains(
-                        "24 of 24 parts have passed at " + shell("git rev-parse --short=12 HEAD"));
+                        "27 of 27 parts have passed at " + shell("git rev-parse --short=12 HEAD"));
+    }
+
+    @Test
+    void aPairOfFeaturesThatMeetsInNoPartFails() throws Exception {
+        assertThat(soak(1, "pairs")).contains("cannot be counted before the seeds 1..20");
+        for (int first = 1; first <= 320; first += 20) {
+            let(first + ".." + (first + 19), first == 41 ? "unmet=a+c" : "unmet='a+b a+c'");
+        }
+        assertThat(soak(1, "simulator"))
+                .contains("never met under faults: a+c\n", "failed: pairs\n");
+        let("41..60", "echo \"$*\"");
+        let("321..360", "echo \"$*\"");
+        assertThat(soak(0, "41..60 recovery:321..360 pairs --again"))
+                .containsOnlyOnce("--with recovery");
     }
 
     @ParameterizedTest
@@ -230,7 +237,7 @@ class SoakScriptTest {
         let("ATest", "echo >untracked");
         assertThat(soak(1, "tests")).contains("the checkout has changed");
         shell("rm untracked");
-        assertThat(soak(1, "status")).contains("0 of 24");
+        assertThat(soak(1, "status")).contains("0 of 27");
     }
 
     @Test
@@ -239,7 +246,7 @@ class SoakScriptTest {
         assertThat(soak(0, "tests --test ATest -Dstator.items=1")).contains("-Dstator.items=1");
         soak(0, "simulator --seeds 1..19");
         assertThat(calls()).containsExactly("package", "ATest", "1..19");
-        assertThat(soak(1, "status")).contains("0 of 24");
+        assertThat(soak(1, "status")).contains("0 of 27");
     }
 
     @Test
