@@ -22,6 +22,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.ExpiringTable;
 import dev.stator.simulator.workload.FinalReading;
 import dev.stator.simulator.workload.IndexClient;
+import dev.stator.simulator.workload.PolicyClient;
 import dev.stator.simulator.workload.StreamReading;
 import dev.stator.simulator.workload.TriggerClient;
 import dev.stator.simulator.workload.VectorClient;
@@ -65,6 +66,7 @@ final class ChecksAtRest {
                         this::readEverything,
                         this::compareReplicas,
                         this::checkHealedRecords,
+                        () -> mixture.policies.ifPresent(PolicyClient::checkAtRest),
                         this::loseRecords)) {
             if (!simulation.stopped()) {
                 step.run();

@@ -19,6 +19,7 @@ import dev.stator.simulator.global.FaultPlan;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.global.RegionPlan;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.workload.PolicyClient;
 import dev.stator.simulator.workload.SimulatedTable;
 import dev.stator.simulator.workload.StreamReading;
 import dev.stator.simulator.workload.TriggerClient;
@@ -63,6 +64,7 @@ final class Mixture {
     final Optional<ThrottledHistory> throttling;
     final Optional<TriggerClient> triggers;
     final Optional<GlobalHistory> regions;
+    final Optional<PolicyClient> policies;
 
     /** The feature level that the cluster begins at. */
     final int firstLevel;
@@ -130,6 +132,7 @@ final class Mixture {
         this.triggers = ifHas(Feature.TRIGGERS, () -> new TriggerClient(workload));
         this.regions =
                 plan.map(drawn -> new GlobalHistory(drawn, workload, swarm.clocksWithinBound()));
+        this.policies = ifHas(Feature.POLICIES, () -> new PolicyClient(workload));
     }
 
     boolean has(Feature feature) {
@@ -242,6 +245,7 @@ final class Mixture {
                         : has(Feature.EXPIRY) ? EXPIRING_PARTITIONS_MAX : PARTITIONS_MAX);
         workload.start(options.clients());
         vectors.ifPresent(VectorClient::start);
+        policies.ifPresent(PolicyClient::start);
         if (has(Feature.STREAMS) && (swarm.rolling() || options.bug().needsRollOver())) {
             reader = Optional.of(workload.followStreams());
         }
@@ -253,6 +257,7 @@ final class Mixture {
             large.ifPresent(LargeCluster::loseNode);
         }
         nemesis.start(bulkGroups());
+        policies.ifPresent(_ -> nemesis.aimAtMetadata());
         if (damagesChangeLogs()) {
             nemesis.damageChangeLogs();
         }
@@ -280,7 +285,9 @@ final class Mixture {
     }
 
     boolean areClientsIdle() {
-        return workload.isIdle() && vectors.filter(VectorClient::isBusy).isEmpty();
+        return workload.isIdle()
+                && vectors.filter(VectorClient::isBusy).isEmpty()
+                && policies.filter(PolicyClient::isBusy).isEmpty();
     }
 
     /** Returns the system group, and the groups of the clients' tables and indexes. */

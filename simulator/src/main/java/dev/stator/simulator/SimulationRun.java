@@ -259,6 +259,7 @@ public final class SimulationRun {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));
         }
         mixture.triggers.ifPresent(_ -> summary.add(checkers.triggers().summary()));
+        mixture.policies.ifPresent(_ -> summary.add(checkers.policies().summary()));
         List<Violation> violations = new ArrayList<>(checkers.violations().found());
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         faults.putAll(mixture.nemesis.counts());

@@ -79,6 +79,8 @@ class PlantedBugTest {
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(11, 60));
+        searches.put(PlantedBug.KEEP_FIRST_POLICY, new Search(1, 3, List.of()));
+        searches.put(PlantedBug.COMMIT_DENIED_TRANSACTION, new Search(1, 3, List.of()));
         // Some need a turn of events that only some faults bring about.
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));

@@ -48,6 +48,7 @@ public final class Checkers implements ClusterObserver {
     private final SerializabilityChecker serializability;
     private final RestoreChecker restores;
     private final ThrottlingChecker throttling;
+    private final PolicyChecker policies;
     private final CommittedVersions versions;
     private final Simulation simulation;
     private final Guarantees guarantees;
@@ -93,6 +94,7 @@ public final class Checkers implements ClusterObserver {
         this.levels = new LevelChecker(violations);
         this.feeds = new FeedChecker(violations);
         this.progress = new ProgressChecker(simulation, violations);
+        this.policies = new PolicyChecker(simulation, guarantees, violations, prefix::hasEntry);
         this.throttling = new ThrottlingChecker(simulation, violations);
     }
 
@@ -180,6 +182,10 @@ public final class Checkers implements ClusterObserver {
         return throttling;
     }
 
+    public PolicyChecker policies() {
+        return policies;
+    }
+
     /** Tells the checker of transactions which versions of an item were made. */
     public void versionsOf(ItemKey key, byte[] storeKey) {
         serializability.versions(key, versions.madeOf(storeKey));
@@ -258,6 +264,12 @@ public final class Checkers implements ClusterObserver {
     public void sent(Envelope envelope) {
         levels.sent(envelope);
         throttling.sent(envelope);
+        policies.sent(envelope);
+    }
+
+    @Override
+    public void routerReceived(Envelope envelope) {
+        policies.routerReceived(envelope);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.model.error.ApiError;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A client that waits for the end of its request; exactly one of the three ends is called. */
@@ -36,6 +37,11 @@ public interface ClientCall {
 
     default String accountId() {
         return ACCOUNT;
+    }
+
+    /** Returns nothing for a request with the internal key, which no policy limits. */
+    default Optional<SignedRequest> signed() {
+        return Optional.empty();
     }
 
     void answered(ApiResponse response);

@@ -24,6 +24,9 @@ public interface ClusterObserver {
     /** Any role of a node gives its transport a message. */
     default void sent(Envelope envelope) {}
 
+    /** A router takes a message in. */
+    default void routerReceived(Envelope envelope) {}
+
     /** A replica has handed a batch of changes to the node's store. */
     void applied(SimulatedNode node, StoreBatch batch);
 

@@ -4,6 +4,7 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.Peers;
+import dev.stator.core.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.core.routing.Authorizer;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
@@ -19,16 +20,21 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
+import dev.stator.model.policy.Policy;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.plant.PlantedBug;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +79,18 @@ final class RouterProcess {
                         place,
                         RouterLimits.DEFAULT,
                         random.nextLong(),
-                        Authorizer.WITHOUT_READER,
+                        new Authorizer(_ -> false, policyReader(process.node().bug()), false),
                         this::send);
+    }
+
+    private static BiFunction<String, String, Policy> policyReader(PlantedBug bug) {
+        if (bug == PlantedBug.KEEP_FIRST_POLICY) {
+            Map<String, Policy> first = new HashMap<>();
+            return (name, json) ->
+                    first.computeIfAbsent(
+                            name, _ -> PolicyJson.compile(name, Policy.Kind.RESOURCE, json));
+        }
+        return (name, json) -> PolicyJson.compile(name, Policy.Kind.RESOURCE, json);
     }
 
     private void send(Envelope envelope) {
@@ -107,17 +123,37 @@ final class RouterProcess {
     /** A client sends a request over its connection. */
     void request(ClientCall call, ApiRequest request) {
         open.add(call);
+        call.signed()
+                .ifPresent(signed ->
+                        signed.arrivesAt(
+                                new SignedRequest.RouterRun(
+                                        process.node().id(),
+                                        process.node().name(),
+                                        process.node().starts())));
         process.after(
                 CLIENT.draw(random),
                 () -> {
                     router.start(
-                            new Reply(call),
+                            new Reply(call, request),
                             request,
-                            new Caller(call.accountId(), Caller.INTERNAL_KEY, region),
+                            callerOf(call),
                             process.clockNanos(),
                             process.agreedMillis());
                     router.flush();
                 });
+    }
+
+    private Caller callerOf(ClientCall call) {
+        return call.signed()
+                .map(SignedRequest::principal)
+                .map(user ->
+                        new Caller(
+                                user.accountId(),
+                                user.name(),
+                                region,
+                                user,
+                                Caller.Connection.LOCAL))
+                .orElseGet(() -> new Caller(call.accountId(), Caller.INTERNAL_KEY, region));
     }
 
     /** An operator asks the control plane. */
@@ -133,6 +169,7 @@ final class RouterProcess {
     }
 
     void receive(Envelope envelope) {
+        process.node().cluster().observer().routerReceived(envelope);
         router.receive(envelope, process.clockNanos());
         router.flush();
     }
@@ -176,9 +213,11 @@ final class RouterProcess {
     /** Carries the end of a request to its client. */
     private final class Reply implements Router.Requester {
         private final ClientCall call;
+        private final ApiRequest request;
 
-        Reply(ClientCall call) {
+        Reply(ClientCall call, ApiRequest request) {
             this.call = call;
+            this.request = request;
         }
 
         @Override
@@ -208,13 +247,13 @@ final class RouterProcess {
         public void awaitsLeader() {}
 
         @Override
-        @NotSimulated
-        public void decided(AccessRequest request, Decision decision, boolean isEnforced) {}
+        public void decided(AccessRequest asked, Decision decision, boolean isEnforced) {
+            call.signed().ifPresent(signed -> signed.audited(decision, isEnforced));
+        }
 
         @Override
-        @NotSimulated
         public boolean isDryRun() {
-            return false;
+            return call.signed().filter(SignedRequest::isDryRun).isPresent();
         }
 
         @Override
@@ -228,6 +267,11 @@ final class RouterProcess {
 
         @Override
         public void fail(ApiError error) {
+            if (process.node().bug() == PlantedBug.COMMIT_DENIED_TRANSACTION
+                    && error instanceof ApiError.AccessDenied
+                    && request instanceof TransactWriteItemsRequest) {
+                request(ClientCall.of(call.accountId(), _ -> {}, _ -> {}), request);
+            }
             send(() -> call.failed(error));
         }
 

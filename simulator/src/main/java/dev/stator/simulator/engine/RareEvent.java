@@ -21,6 +21,17 @@ public enum RareEvent {
     // Streams
     SHARD_FOLLOWED("a reader of a stream goes on with the shard that follows the one it has read"),
 
+    // Policies
+    METADATA_WITHHELD("a router hears no MemDS that is up to date, for many seconds"),
+    REQUEST_DENIED("policies deny a request"),
+    STATEMENT_DENIED_ALONE("one statement of a batch is denied, and another one runs"),
+    RESOURCE_POLICY_DECIDED("a resource policy overrules what a user's own policy says"),
+    POLICY_CHANGE_HELD("a request is decided as it must be, and as an earlier policy would not"),
+    REPLACED_POLICY_DECIDED("a policy decides within five seconds after it was replaced"),
+    POLICY_KEPT_WHILE_CUT_OFF("a router that is cut off uses a policy for longer than that"),
+    POLICY_CHANGE_UNKNOWN("whether a policy is changed stays unknown at first"),
+    RESTORED_WITHOUT_POLICY("a table is restored in a history with policies, and has none"),
+
     // Time to live
     ITEM_EXPIRED("an item is deleted since its time has passed"),
     EXPIRED_ITEM_RENEWED("an item whose time has passed is renewed before it is deleted"),

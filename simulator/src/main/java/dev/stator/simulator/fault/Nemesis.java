@@ -99,6 +99,11 @@ public final class Nemesis {
         }
     }
 
+    /** Lets some sieves leave a router with old metadata, and so with old policies. */
+    public void aimAtMetadata() {
+        sieves.aimAtMetadata();
+    }
+
     private void planChangeLogDamage(SplittableRandom choices) {
         simulation.after(
                 choices.nextLong(CHANGE_LOG_EVERY_MILLIS_MAX) * MILLIS,

@@ -1,12 +1,15 @@
 package dev.stator.simulator.fault;
 
+import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.simulator.cluster.MessageKind;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -23,6 +26,7 @@ final class Sieves {
     private final SplittableRandom random;
     private final BooleanSupplier active;
     private final boolean indexed;
+    private boolean aimsAtMetadata;
 
     /** Between which machines. */
     private enum Shape {
@@ -49,7 +53,44 @@ final class Sieves {
         this.active = active;
     }
 
+    /** From now on, half of the sieves keep the news of tables from one node. */
+    void aimAtMetadata() {
+        aimsAtMetadata = true;
+    }
+
     void strike() {
+        if (aimsAtMetadata && random.nextBoolean()) {
+            withholdMetadata();
+        } else {
+            sieveAnyKind();
+        }
+    }
+
+    /**
+     * The node's MemDS gets no pushes and its router hears no other MemDS, for longer than a change
+     * of a policy may take. Often the router still hears auto-admin.
+     */
+    private void withholdMetadata() {
+        SimulatedNode victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+        List<MessageKind> kinds = new ArrayList<>();
+        kinds.add(new MessageKind(MetadataMessage.PushPieces.class));
+        kinds.add(new MessageKind(MetadataMessage.TableFound.class));
+        if (random.nextInt(3) == 0) {
+            kinds.add(new MessageKind(AdminMessage.AdminAnswer.class));
+        }
+        simulation.happened(RareEvent.METADATA_WITHHELD);
+        simulation.note("%s are lost on their way to %s".formatted(kinds, victim.name()));
+        long lengthNanos = (8_000 + random.nextLong(8_000)) * MILLIS;
+        for (MessageKind kind : kinds) {
+            SimulatedNetwork.Sieve sieve = cluster.network().sieve(kind, 0);
+            cluster.nodes().stream()
+                    .filter(other -> !other.id().equals(victim.id()))
+                    .forEach(other -> sieve.link(other.id(), victim.id()));
+            mendAfter(lengthNanos, kind, sieve);
+        }
+    }
+
+    private void sieveAnyKind() {
         List<MessageKind> kinds =
                 random.nextInt(4) == 0 ? MessageKind.ALL : MessageKind.REPLICATION;
         MessageKind kind =
@@ -87,8 +128,12 @@ final class Sieves {
                                 lost ? "lost" : "late by " + lateMillis + " ms",
                                 shape,
                                 nodes.get(one).name()));
+        mendAfter((300 + random.nextLong(6_000)) * MILLIS, kind, sieve);
+    }
+
+    private void mendAfter(long nanos, MessageKind kind, SimulatedNetwork.Sieve sieve) {
         simulation.after(
-                (300 + random.nextLong(6_000)) * MILLIS,
+                nanos,
                 () -> {
                     if (active.getAsBoolean()) {
                         simulation.note(kind + " arrives again");

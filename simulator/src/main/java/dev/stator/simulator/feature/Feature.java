@@ -14,6 +14,9 @@ public enum Feature {
 
     /** One or two more clusters, which share a global table with this one. */
     REGIONS(4, RareEvent.WRITES_REPLICATED),
+
+    /** Users with keys of their own, and resource policies that change all the time. */
+    POLICIES(3, RareEvent.RESOURCE_POLICY_DECIDED),
     VECTORS(4, RareEvent.VECTORS_SEARCHED),
     THROTTLING(3, RareEvent.REQUEST_THROTTLED),
     SCRUB(3, RareEvent.SCRUB_READ_RANGE),

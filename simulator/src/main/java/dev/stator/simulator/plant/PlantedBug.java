@@ -77,6 +77,9 @@ public enum PlantedBug {
             "the archivist calls the moment of a backup whole, whatever its check has found"),
     HIDE_LOST_WINDOWS("the archivist does not tell of the moments that damage takes from a window"),
 
+    KEEP_FIRST_POLICY("a router keeps the first policy that it has compiled for a table or stream"),
+    COMMIT_DENIED_TRANSACTION("a router answers that a transaction is denied, and commits it"),
+
     PASS_THE_FENCE("a region takes another region's writes whatever their round"),
     PURGE_EARLY("a tombstone that has come from another region is purged at once"),
     DROP_UNCHANGED_WRITES("writes that change nothing do not reach other regions"),
@@ -127,6 +130,7 @@ public enum PlantedBug {
             case SKIP_RECORDS_AT_SPLIT, REPEAT_RECORDS_AT_SPLIT ->
                     List.of(Feature.SPLITS, Feature.STREAMS);
             case SKIP_SWEEP, SKIP_INDEX_CHANGE -> List.of(Feature.INDEXES);
+            case KEEP_FIRST_POLICY, COMMIT_DENIED_TRANSACTION -> List.of(Feature.POLICIES);
             case KEEP_STALE_VECTORS -> List.of(Feature.VECTORS);
             case RUN_AHEAD_OF_LEVEL -> List.of(Feature.UPGRADE, Feature.INDEXES);
             case SEND_TO_OLDER_NODE, RAISE_LEVEL_ALONE -> List.of(Feature.UPGRADE);

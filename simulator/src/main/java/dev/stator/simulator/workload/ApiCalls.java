@@ -1,6 +1,7 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.ItemUpdate;
 import dev.stator.core.operations.api.QueryKeyCondition;
@@ -94,15 +95,22 @@ public final class ApiCalls {
         };
     }
 
-    /** Of puts and deletes without conditions, to one table. */
+    /** Of puts and deletes without conditions. */
     public static BatchWriteItemRequest batch(List<Write> writes, ReturnConsumedCapacity capacity) {
         SequencedMap<String, List<WriteRequest>> tables = new LinkedHashMap<>();
-        tables.put(
-                writes.getFirst().key().table(), writes.stream().map(ApiCalls::inBatch).toList());
+        for (Write write : writes) {
+            tables.computeIfAbsent(write.key().table(), _ -> new ArrayList<>()).add(inBatch(write));
+        }
         return new BatchWriteItemRequest(tables, capacity, ReturnItemCollectionMetrics.NONE);
     }
 
-    static WriteRequest inBatch(Write write) {
+    static boolean isUnprocessed(Write write, BatchWriteItemResponse response) {
+        return response.unprocessedItems()
+                .getOrDefault(write.key().table(), List.of())
+                .contains(inBatch(write));
+    }
+
+    private static WriteRequest inBatch(Write write) {
         return write.call() instanceof ItemCall.Put put
                 ? new WriteRequest.Put(ItemForm.item(write.key(), put.image(), write.id(), 0))
                 : new WriteRequest.Delete(ItemForm.keyItem(write.key()));
@@ -214,16 +222,12 @@ public final class ApiCalls {
     /** What a range read asks for besides the range. */
     record Paging(boolean consistent, int limit, Optional<Item> startKey) {}
 
-    static ApiRequest query(
-            SimulatedTable table, String partition, boolean forward, Paging paging) {
+    static ApiRequest query(String table, String partition, boolean forward, Paging paging) {
         SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         values.put(":pk", new AttributeValue.S(partition));
         RangeRead read = range(paging).expressionAttributes(attributes(values)).build();
         return new QueryRequest(
-                table.name(),
-                QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"),
-                forward,
-                read);
+                table, QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"), forward, read);
     }
 
     static ApiRequest scan(SimulatedTable table, Paging paging) {

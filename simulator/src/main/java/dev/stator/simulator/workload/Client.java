@@ -165,9 +165,7 @@ final class Client {
     private static Connection.End partOf(Connection.End end, ApiCalls.Write write) {
         boolean isLeft =
                 end instanceof Connection.End.Served(BatchWriteItemResponse response)
-                        && response.unprocessedItems()
-                                .getOrDefault(write.key().table(), List.of())
-                                .contains(ApiCalls.inBatch(write));
+                        && ApiCalls.isUnprocessed(write, response);
         return isLeft ? new Connection.End.NothingDone() : end;
     }
 

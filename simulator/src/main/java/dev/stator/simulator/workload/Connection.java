@@ -9,9 +9,11 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.error.Messages;
 import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -87,11 +89,18 @@ final class Connection {
      * @param kind of the request, for the tally
      */
     void send(String kind, ApiRequest request, Consumer<End> then) {
+        send(kind, request, Optional.empty(), then);
+    }
+
+    /**
+     * @param signed empty for the internal key
+     */
+    void send(String kind, ApiRequest request, Optional<SignedRequest> signed, Consumer<End> then) {
         List<SimulatedNode> nodes = workload.cluster().nodes();
         if (random.nextDouble() < moveRate) {
             home = random.nextInt(nodes.size());
         }
-        Call call = new Call(kind, request, then);
+        Call call = new Call(kind, request, signed, then);
         for (int i = 0; i < nodes.size(); i++) {
             if (nodes.get((home + i) % nodes.size()).request(call, request)) {
                 return;
@@ -106,12 +115,19 @@ final class Connection {
         private final String kind;
         private final ApiRequest request;
         private final long calledNanos = workload.cluster().simulation().nowNanos();
+        private final Optional<SignedRequest> signed;
         private final Consumer<End> then;
 
-        Call(String kind, ApiRequest request, Consumer<End> then) {
+        Call(String kind, ApiRequest request, Optional<SignedRequest> signed, Consumer<End> then) {
             this.kind = kind;
             this.request = request;
+            this.signed = signed;
             this.then = then;
+        }
+
+        @Override
+        public Optional<SignedRequest> signed() {
+            return signed;
         }
 
         private void happened(RareEvent event) {
@@ -185,7 +201,9 @@ final class Connection {
             workload.checkers().throttling().throttled(kind, calledNanos);
             boolean isRead = request instanceof GetItemRequest || request instanceof ScanRequest;
             if (isRead && !workload.isRunning()) {
-                workload.cluster().simulation().after(RETRY_NANOS, () -> send(kind, request, then));
+                workload.cluster()
+                        .simulation()
+                        .after(RETRY_NANOS, () -> send(kind, request, signed, then));
             } else {
                 end(Tally.End.THROTTLED, new End.NothingDone());
             }

@@ -142,7 +142,7 @@ public final class IndexClient {
         return schema;
     }
 
-    private static List<SecondaryIndex> indexesOf(TableDescriptor table) {
+    static List<SecondaryIndex> indexesOf(TableDescriptor table) {
         List<SecondaryIndex> indexes = new ArrayList<>(table.schema().localIndexes());
         indexes.addAll(table.schema().globalIndexes());
         return indexes;

@@ -106,7 +106,7 @@ final class RangeReading {
         ApiRequest request =
                 partition.isEmpty()
                         ? ApiCalls.scan(table, paging)
-                        : ApiCalls.query(table, partition, forward, paging);
+                        : ApiCalls.query(table.name(), partition, forward, paging);
         connection.send(
                 partition.isEmpty() ? "scan" : "query",
                 request,

@@ -18,6 +18,7 @@ import dev.stator.core.operations.backups.UpdateContinuousBackupsRequest;
 import dev.stator.core.operations.queries.ScanRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.operations.tables.GetResourcePolicyRequest;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -357,6 +358,9 @@ public final class RestoreClient {
             if (!sources.contains(source)) {
                 simulation.happened(RareEvent.GLOBAL_TABLE_RESTORED);
             }
+            if (workload.checkers().policies().isOn()) {
+                readPolicy(told.table().tableArn().orElseThrow());
+            }
             boolean hasAccounts = source.name().equals(Accounts.TABLE);
             backup.filter(_ -> areReadsCurrent()).ifPresent(known -> judge(known, items));
             // A system backup has the timestamps of a restored table, which the checker does not
@@ -382,6 +386,24 @@ public final class RestoreClient {
                         areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(),
                         items);
             }
+        }
+
+        private void readPolicy(String arn) {
+            connection.send(
+                    "get policy",
+                    new GetResourcePolicyRequest(arn),
+                    end -> {
+                        if (end
+                                instanceof
+                                Connection.End.Served(GetResourcePolicyRequest.Response found)) {
+                            workload.checkers()
+                                    .policies()
+                                    .restored(arn, Optional.of(found.policy()));
+                        } else if (end
+                                instanceof Connection.End.Refused(ApiError.PolicyNotFound _)) {
+                            workload.checkers().policies().restored(arn, Optional.empty());
+                        }
+                    });
         }
 
         private void awaitSearches(List<Item> items) {

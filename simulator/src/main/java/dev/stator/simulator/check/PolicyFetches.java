@@ -1,0 +1,73 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.wire.AdminMessage.AdminAnswer;
+import dev.stator.core.wire.AdminMessage.AdminCall;
+import dev.stator.core.wire.AdminRequest.DescribeAccess;
+import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Envelope;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.Simulation;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tells from a router's messages whether it was cut off from the control plane: it has asked for a
+ * policy, and has not got it within a second. A router that does not ask is not cut off. The maps
+ * are never iterated.
+ */
+final class PolicyFetches {
+    /** A second by a clock that runs 1 % fast. */
+    private static final long ANSWER_NANOS_MAX = 990_000_000;
+
+    private record Subject(NodeId router, DescribeAccess resource) {}
+
+    private record CallName(NodeId router, long callId) {}
+
+    private record Fetch(Subject subject, long callId, long sentNanos) {}
+
+    private final Simulation simulation;
+    private final Map<CallName, Fetch> byCall = new HashMap<>();
+    private final Map<Subject, Fetch> unanswered = new HashMap<>();
+    private final Map<Subject, Long> failedNanos = new HashMap<>();
+
+    PolicyFetches(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    void sent(Envelope envelope) {
+        if (envelope.message() instanceof AdminCall(long callId, DescribeAccess resource)) {
+            Subject subject = new Subject(envelope.from().node(), resource);
+            Fetch fetch = new Fetch(subject, callId, simulation.nowNanos());
+            Fetch givenUp = unanswered.put(subject, fetch);
+            if (givenUp != null) {
+                byCall.remove(new CallName(subject.router(), givenUp.callId()));
+                failedNanos.put(subject, simulation.nowNanos());
+            }
+            byCall.put(new CallName(subject.router(), callId), fetch);
+        }
+    }
+
+    void received(Envelope envelope) {
+        if (envelope.message() instanceof AdminAnswer(long callId, AdminResponse response)) {
+            Fetch fetch = byCall.remove(new CallName(envelope.to().node(), callId));
+            if (fetch != null) {
+                unanswered.remove(fetch.subject());
+                if (isLate(fetch) || !(response instanceof AdminResponse.Access)) {
+                    failedNanos.put(fetch.subject(), simulation.nowNanos());
+                }
+            }
+        }
+    }
+
+    private boolean isLate(Fetch fetch) {
+        return simulation.nowNanos() - fetch.sentNanos() >= ANSWER_NANOS_MAX;
+    }
+
+    /** Returns whether the router has asked in vain at any time from the given one until now. */
+    boolean wasCutOff(NodeId router, DescribeAccess resource, long sinceNanos) {
+        Subject subject = new Subject(router, resource);
+        Fetch open = unanswered.get(subject);
+        return (open != null && isLate(open))
+                || failedNanos.getOrDefault(subject, Long.MIN_VALUE) >= sinceNanos;
+    }
+}

@@ -1,0 +1,296 @@
+package dev.stator.simulator.workload;
+
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.BatchExecuteStatementResponse;
+import dev.stator.core.operations.api.BatchExecuteStatementResponse.Failure;
+import dev.stator.core.operations.api.BatchWriteItemResponse;
+import dev.stator.core.operations.api.TableDescription;
+import dev.stator.core.operations.statements.BatchExecuteStatementRequest;
+import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.core.routing.Router;
+import dev.stator.core.wire.AdminRequest.DescribeAccess;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.Principal;
+import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.Access;
+import dev.stator.simulator.check.PlainPolicy.User;
+import dev.stator.simulator.check.PolicyChecker;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.SignedRequest;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.workload.GuardedRequests.Drawn;
+import dev.stator.simulator.workload.GuardedRequests.Part;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Users with keys of their own, who use the workload's tables and streams while a {@link
+ * PolicyOwner} changes the policy of each. The other clients have the internal key, as triggers and
+ * replicators do, so their checkers show that no policy stops the cluster's own work.
+ *
+ * <p>A user does not wait for its last request, so a router that is cut off delays no other.
+ */
+public final class PolicyClient {
+    private static final long MILLIS = 1_000_000;
+    private static final long PAUSE_NANOS_MAX = 100 * MILLIS;
+    private static final long LOOK_NANOS = 300 * MILLIS;
+    private static final long READING_NANOS_MAX = 20_000 * MILLIS;
+    private static final int DRY_RUN_ONE_IN = 12;
+
+    private final Workload workload;
+    private final Simulation simulation;
+    private final PolicyChecker checker;
+    private final SplittableRandom random;
+    private final Connection connection;
+    private final GuardedRequests requests;
+    private final List<PolicyOwner> owners = new ArrayList<>();
+    private Optional<String> globalName = Optional.empty();
+    private int underWay;
+
+    public PolicyClient(Workload workload) {
+        this.workload = workload;
+        this.simulation = workload.cluster().simulation();
+        this.checker = workload.checkers().policies();
+        this.random = simulation.split();
+        this.connection = Connection.balanced(workload, random);
+        this.requests = new GuardedRequests(workload, random);
+    }
+
+    /** To be called once the workload runs. */
+    public void start() {
+        for (SimulatedTable table : workload.allTables()) {
+            if (!ManyPartitions.includes(table) && !workload.bulkTables().contains(table)) {
+                find(table.name(), workload.tables().contains(table));
+            }
+        }
+        awaitGlobalTable();
+        Rights.USERS.forEach(user -> repeat(user, Rights.declared(user)));
+    }
+
+    public boolean isBusy() {
+        return underWay > 0 || owners.stream().anyMatch(PolicyOwner::isBusy);
+    }
+
+    /** Runs the simulation until each policy was read once more. All clients must have stopped. */
+    public void checkAtRest() {
+        simulation.runUntil(() -> !isBusy(), READING_NANOS_MAX);
+        if (!isBusy()) {
+            owners.forEach(PolicyOwner::readLast);
+            simulation.runUntil(() -> !isBusy(), READING_NANOS_MAX);
+        }
+        if (!simulation.stopped() && isBusy()) {
+            checker.violated("the faults have ended, but a policy cannot be changed or read");
+        }
+        checker.checkForbiddenWrites();
+    }
+
+    // ---- Tables and streams
+
+    private void awaitGlobalTable() {
+        globalName = workload.globalTable().map(SimulatedTable::name);
+        if (globalName.isPresent()) {
+            find(globalName.get(), false);
+        } else if (workload.isRunning()) {
+            simulation.after(LOOK_NANOS, this::awaitGlobalTable);
+        }
+    }
+
+    /** Returns whether the ARN is of a replica that may be deleted, and its policies with it. */
+    private boolean isReleased(String arn) {
+        return workload.globalTable().isEmpty()
+                && globalName.filter(name -> arn.contains(":table/" + name)).isPresent();
+    }
+
+    private void find(String name, boolean isWritable) {
+        describe(
+                name,
+                _ -> true,
+                table -> {
+                    String arn = table.tableArn().orElseThrow();
+                    own(arn, new DescribeAccess(ClientCall.ACCOUNT, name, Optional.empty()));
+                    requests.add(
+                            new GuardedRequests.Table(
+                                    name, arn, table.keySchema().size() > 1, isWritable));
+                    findStream(name);
+                });
+    }
+
+    /** In an upgrade, a stream may be enabled later. */
+    private void findStream(String name) {
+        describe(
+                name,
+                table ->
+                        table.latestStreamArn().isPresent()
+                                || workload.createsStreams() == workload.streamed(),
+                table ->
+                        table.latestStreamArn()
+                                .ifPresent(arn -> {
+                                    own(
+                                            arn,
+                                            new DescribeAccess(
+                                                    ClientCall.ACCOUNT,
+                                                    name,
+                                                    table.latestStreamLabel()));
+                                    requests.addStream(arn);
+                                }));
+    }
+
+    /** Waits until policies are evaluated, and the table is ACTIVE and as wanted. */
+    private void describe(
+            String name, Predicate<TableDescription> isWanted, Consumer<TableDescription> then) {
+        Runnable later = () -> simulation.after(LOOK_NANOS, () -> describe(name, isWanted, then));
+        if (!workload.isRunning()) {
+            return;
+        }
+        if (!workload.cluster().versions().isInForce(FeatureLevel.POLICIES)) {
+            later.run();
+            return;
+        }
+        connection.send(
+                "describe table",
+                new DescribeTableRequest(name),
+                end -> {
+                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response found)
+                            && found.table().tableStatus() == TableStatus.ACTIVE
+                            && isWanted.test(found.table())) {
+                        then.accept(found.table());
+                    } else {
+                        later.run();
+                    }
+                });
+    }
+
+    private void own(String arn, DescribeAccess resource) {
+        checker.watch(arn, resource);
+        PolicyOwner owner = new PolicyOwner(workload, arn, () -> isReleased(arn));
+        owners.add(owner);
+        owner.start();
+    }
+
+    // ---- Requests
+
+    private void repeat(User user, Principal principal) {
+        simulation.after(
+                random.nextLong(PAUSE_NANOS_MAX),
+                () -> {
+                    if (workload.isRunning()) {
+                        requests.removeIf(this::isReleased);
+                        requests.draw(user)
+                                .ifPresent(drawn -> new Sent(user, principal, drawn).send());
+                        repeat(user, principal);
+                    }
+                });
+    }
+
+    /** One request of a user. */
+    private final class Sent {
+        private final User user;
+        private final Drawn drawn;
+        private final SignedRequest signed;
+        private final long sentNanos = simulation.nowNanos();
+
+        Sent(User user, Principal principal, Drawn drawn) {
+            this.user = user;
+            this.drawn = drawn;
+            boolean isDeniedAsWhole = !(drawn.request() instanceof BatchExecuteStatementRequest);
+            this.signed =
+                    new SignedRequest(
+                            principal, isDeniedAsWhole && random.nextInt(DRY_RUN_ONE_IN) == 0);
+        }
+
+        void send() {
+            underWay++;
+            if (signed.isDryRun()) {
+                drawn.parts().forEach(this::forbidWrites);
+            }
+            connection.send("guarded request", drawn.request(), Optional.of(signed), this::ended);
+        }
+
+        private void ended(Connection.End end) {
+            underWay--;
+            Part whole = drawn.parts().getFirst();
+            if (whole.needs().stream()
+                    .map(Access::resource)
+                    .anyMatch(PolicyClient.this::isReleased)) {
+                return;
+            }
+            switch (end) {
+                case Connection.End.Served(BatchExecuteStatementResponse batch) -> judgeEach(batch);
+                case Connection.End.Served(ApiResponse response) -> {
+                    checker.decided(callOf(whole), true);
+                    requests.take(drawn, response);
+                    whole.writes().stream()
+                            .filter(write ->
+                                    !(response instanceof BatchWriteItemResponse batch
+                                            && ApiCalls.isUnprocessed(write, batch)))
+                            .forEach(this::written);
+                }
+                case Connection.End.Refused(ApiError.AccessDenied _) -> denied(whole);
+                case Connection.End.Refused(ApiError error)
+                        when signed.isDryRun() && error.equals(Router.DRY_RUN_ENDED) ->
+                        checker.decided(callOf(whole), true);
+                case Connection.End.Refused(ApiError error) -> refused(error.toString());
+                case Connection.End.Canceled _,
+                        Connection.End.ConditionFailed(),
+                        Connection.End.NothingDone(),
+                        Connection.End.Unknown() -> {}
+            }
+        }
+
+        private void judgeEach(BatchExecuteStatementResponse batch) {
+            List<String> codes =
+                    batch.responses().stream()
+                            .map(it -> it.error().map(Failure::code).orElse(""))
+                            .toList();
+            if (codes.contains("") && codes.contains("AccessDenied")) {
+                simulation.happened(RareEvent.STATEMENT_DENIED_ALONE);
+            }
+            for (int i = 0; i < codes.size(); i++) {
+                Part part = drawn.parts().get(i);
+                switch (codes.get(i)) {
+                    case "" -> {
+                        checker.decided(callOf(part), true);
+                        part.writes().forEach(this::written);
+                    }
+                    case "AccessDenied" -> denied(part);
+                    case "ValidationError", "ResourceNotFound", "DuplicateItem" ->
+                            refused(batch.responses().get(i).toString());
+                    default -> {}
+                }
+            }
+        }
+
+        private PolicyChecker.Call callOf(Part part) {
+            return new PolicyChecker.Call(user, part.needs(), signed, sentNanos);
+        }
+
+        private void denied(Part part) {
+            checker.decided(callOf(part), false);
+            if (!signed.isDryRun()) {
+                forbidWrites(part);
+            }
+        }
+
+        private void forbidWrites(Part part) {
+            part.writes().forEach(write -> checker.forbid(write.id(), callOf(part)));
+        }
+
+        private void written(ApiCalls.Write write) {
+            workload.written(write);
+            workload.checkers().acknowledged().inserted(write.key(), simulation.nowNanos());
+        }
+
+        private void refused(String error) {
+            if (!drawn.mayBeInvalid()
+                    && workload.checkers().guarantees().tablesAreKnown(sentNanos)) {
+                workload.checkers().unexpectedAnswer(user.name() + "'s " + drawn.request(), error);
+            }
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.stator.simulator.workload;
+
+import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.PolicyDocument;
+import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
+import dev.stator.core.operations.tables.GetResourcePolicyRequest;
+import dev.stator.core.operations.tables.PutResourcePolicyRequest;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.Principal;
+import dev.stator.simulator.check.PlainPolicy;
+import dev.stator.simulator.check.PolicyChecker;
+import dev.stator.simulator.cluster.SignedRequest;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Puts, replaces, deletes and reads the policy of one table or stream.
+ *
+ * <p>It repeats a change until it knows that the change is stored. Each attempt names the revision
+ * that it replaces, so one that comes late changes nothing. Only the revision NO_POLICY can return:
+ * after an attempt on it whose outcome is unknown, the owner deletes the policy no more.
+ */
+final class PolicyOwner {
+    private static final String NO_POLICY = "NO_POLICY";
+    private static final long MILLIS = 1_000_000;
+    private static final long RETRY_NANOS = 100 * MILLIS;
+
+    /** Some policies are replaced before all routers know them, and others last until they must. */
+    private static final List<Long> PAUSES_NANOS_MAX =
+            List.of(500 * MILLIS, 4_000 * MILLIS, 10_000 * MILLIS);
+
+    private static final int DELETED_ONE_IN = 4;
+
+    private final Workload workload;
+    private final Simulation simulation;
+    private final PolicyChecker checker;
+    private final SplittableRandom random;
+    private final Connection connection;
+    private final Principal principal = Rights.declared(Rights.OWNER);
+    private final String arn;
+    private final BooleanSupplier isReleased;
+
+    /** Of the policy that was confirmed last. */
+    private String revision = NO_POLICY;
+
+    private boolean mayDelete = true;
+    private boolean isBusy;
+    private int changes;
+
+    /**
+     * @param isReleased whether the table may have been deleted; the owner then gives up
+     */
+    PolicyOwner(Workload workload, String arn, BooleanSupplier isReleased) {
+        this.workload = workload;
+        this.simulation = workload.cluster().simulation();
+        this.checker = workload.checkers().policies();
+        this.random = simulation.split();
+        this.connection = Connection.balanced(workload, random);
+        this.arn = arn;
+        this.isReleased = isReleased;
+    }
+
+    boolean isBusy() {
+        return isBusy;
+    }
+
+    void start() {
+        simulation.after(random.nextLong(PAUSES_NANOS_MAX.getFirst()), this::act);
+    }
+
+    private void act() {
+        if (workload.isRunning()) {
+            isBusy = true;
+            read(_ -> change());
+        }
+    }
+
+    /** Reads the policy once more, and is busy until it has. */
+    void readLast() {
+        isBusy = true;
+        read(_ -> isBusy = false);
+    }
+
+    private void change() {
+        boolean deletes =
+                mayDelete && !revision.equals(NO_POLICY) && random.nextInt(DELETED_ONE_IN) == 0;
+        PlainPolicy policy =
+                deletes ? PlainPolicy.NONE : Rights.anyPolicy("v" + ++changes, arn, random);
+        checker.changing(arn, policy);
+        new Change(policy).attempt();
+    }
+
+    private void send(String kind, ApiRequest request, Consumer<Connection.End> then) {
+        connection.send(
+                kind,
+                request,
+                Optional.of(new SignedRequest(principal, false)),
+                end -> {
+                    if (isReleased.getAsBoolean()) {
+                        isBusy = false;
+                    } else {
+                        then.accept(end);
+                    }
+                });
+    }
+
+    private boolean readsAreCurrent() {
+        return workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
+    }
+
+    /**
+     * What GetResourcePolicy has answered.
+     *
+     * @param isCurrent false if a wrong clock may have let a former leader answer
+     */
+    private record Shown(Optional<String> document, String revision, boolean isCurrent) {}
+
+    private void read(Consumer<Shown> then) {
+        long sentNanos = simulation.nowNanos();
+        boolean isCurrent = readsAreCurrent();
+        Consumer<Shown> checked =
+                shown -> {
+                    checker.shown(arn, shown.document(), sentNanos);
+                    then.accept(shown);
+                };
+        send(
+                "get policy",
+                new GetResourcePolicyRequest(arn),
+                end -> {
+                    switch (end) {
+                        case Connection.End.Served(GetResourcePolicyRequest.Response found) ->
+                                checked.accept(
+                                        new Shown(
+                                                Optional.of(found.policy()),
+                                                found.revisionId(),
+                                                isCurrent));
+                        case Connection.End.Refused(ApiError.PolicyNotFound _) ->
+                                checked.accept(new Shown(Optional.empty(), NO_POLICY, isCurrent));
+                        case Connection.End.Refused(ApiError error) when isCurrent ->
+                                checker.violated(
+                                        "the owner may read the policy of "
+                                                + arn
+                                                + ", and gets "
+                                                + error);
+                        default -> simulation.after(RETRY_NANOS, () -> read(then));
+                    }
+                });
+    }
+
+    /** One change, from its first attempt to its confirmation. */
+    private final class Change {
+        private final PlainPolicy policy;
+        private boolean isInDoubt;
+
+        Change(PlainPolicy policy) {
+            this.policy = policy;
+        }
+
+        private ApiRequest request() {
+            Optional<String> expected = Optional.of(revision);
+            return policy.json()
+                    .<ApiRequest>map(json ->
+                            new PutResourcePolicyRequest(
+                                    arn,
+                                    new PolicyDocument(json, policy.denies()),
+                                    expected,
+                                    false))
+                    .orElseGet(() -> new DeleteResourcePolicyRequest(arn, expected));
+        }
+
+        void attempt() {
+            boolean isCurrent = readsAreCurrent();
+            send(
+                    "change policy",
+                    request(),
+                    end -> {
+                        switch (end) {
+                            case Connection.End.Served(PutResourcePolicyRequest.Response put) ->
+                                    confirm(put.revisionId());
+                            case Connection.End.Served _ -> confirm(NO_POLICY);
+                            case Connection.End.Unknown() -> {
+                                simulation.happened(RareEvent.POLICY_CHANGE_UNKNOWN);
+                                isInDoubt = true;
+                                mayDelete &= !revision.equals(NO_POLICY);
+                                read(this::resolve);
+                            }
+                            case Connection.End.Refused(ApiError.PolicyNotFound _) when isInDoubt ->
+                                    read(this::resolve);
+                            case Connection.End.Refused(ApiError error) when isCurrent ->
+                                    checker.violated(
+                                            "the owner may replace revision %s of the policy of %s, and gets %s"
+                                                    .formatted(revision, arn, error));
+                            default -> simulation.after(RETRY_NANOS, this::attempt);
+                        }
+                    });
+        }
+
+        /** No two documents are equal, but an old answer may tell of an earlier deletion. */
+        private void resolve(Shown shown) {
+            if (shown.document().equals(policy.json())
+                    && (shown.isCurrent() || shown.document().isPresent())) {
+                confirm(shown.revision());
+            } else {
+                simulation.after(RETRY_NANOS, this::attempt);
+            }
+        }
+
+        private void confirm(String stored) {
+            simulation.note(
+                    "%s has %s"
+                            .formatted(
+                                    arn,
+                                    policy.rules().isEmpty()
+                                            ? "no policy"
+                                            : "policy " + policy.id()));
+            revision = stored;
+            checker.confirmed(arn);
+            isBusy = false;
+            long pauseNanosMax = PAUSES_NANOS_MAX.get(random.nextInt(PAUSES_NANOS_MAX.size()));
+            simulation.after(random.nextLong(pauseNanosMax), PolicyOwner.this::act);
+        }
+    }
+}
