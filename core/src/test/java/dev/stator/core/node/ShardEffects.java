@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.port.HealingPort;
@@ -126,6 +127,7 @@ public final class ShardEffects implements PlainShardPort {
     final List<StoreRanges> disowned = new ArrayList<>();
     public final List<ReplicaRecord> logged = new ArrayList<>();
     public int featureLevel = FeatureLevel.HIGHEST;
+    public Throttling throttling = Throttling.OFF;
     public long records;
     public boolean storeKeepsUp = true;
     public boolean diskIsFull;
@@ -163,6 +165,11 @@ public final class ShardEffects implements PlainShardPort {
     @Override
     public void hastenStore(Urgency urgency) {
         urgencies.add(urgency);
+    }
+
+    @Override
+    public Throttling throttling() {
+        return throttling;
     }
 
     @Override

@@ -625,7 +625,7 @@ class ExpiryTest {
                 new SplitPartition(
                         group(), new GroupId(23), middle, LeaderFixture.SELF, Optional.empty());
         var members = List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
-        var group = new SplittingGroup(leader, members, Optional.empty());
+        var group = new SplittingGroup(leader.log, members, Optional.empty());
         leader.partition.splitProposer().advance(order, group, 0);
         leader.applyAll();
         leader.partition.splitProposer().advance(order, group, 0);

@@ -6,30 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What was asked and answered, and when. */
+/** The requests to a {@link ScriptedCluster}, in their order, with their answers. */
 final class History {
     private final List<Operation> operations = new ArrayList<>();
-    private final List<Operation> inOrderOfAnswers = new ArrayList<>();
-    private int now;
 
-    /** One request. Times are positions in the history. */
+    /** One request. */
     static final class Operation {
         final int id;
         final PartitionRequest<?> request;
-        final int invokedAt;
-        int answeredAt;
+
+        /** Up to where the replica that got the request had taken the log. */
+        final long takenLsn;
+
+        boolean hasGivenUp;
         @Nullable PartitionResponse response;
 
         /** Up to where the log was committed when the answer was given. */
         long committedLsn;
 
-        /** Where it took effect, once the checker has found out. */
-        long lsn;
-
-        Operation(int id, PartitionRequest<?> request, int invokedAt) {
+        Operation(int id, PartitionRequest<?> request, long takenLsn) {
             this.id = id;
             this.request = request;
-            this.invokedAt = invokedAt;
+            this.takenLsn = takenLsn;
         }
 
         @Override
@@ -38,17 +36,9 @@ final class History {
         }
     }
 
-    int invoked(PartitionRequest<?> request) {
-        operations.add(new Operation(operations.size(), request, now++));
-        return operations.size() - 1;
-    }
-
-    void answered(int id, @Nullable PartitionResponse response, long committedLsn) {
-        Operation operation = operations.get(id);
-        operation.answeredAt = now++;
-        operation.response = response;
-        operation.committedLsn = committedLsn;
-        inOrderOfAnswers.add(operation);
+    Operation invoked(PartitionRequest<?> request, long takenLsn) {
+        operations.add(new Operation(operations.size(), request, takenLsn));
+        return operations.getLast();
     }
 
     int size() {
@@ -57,9 +47,5 @@ final class History {
 
     List<Operation> operations() {
         return operations;
-    }
-
-    List<Operation> inOrderOfAnswers() {
-        return inOrderOfAnswers;
     }
 }

@@ -1,381 +1,509 @@
 package dev.stator.core.partition;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.History.Operation;
+import dev.stator.core.partition.PlainTable.Effect;
+import dev.stator.core.partition.PlainTable.Moment;
+import dev.stator.core.partition.PlainTable.Outcome;
+import dev.stator.core.partition.PlainTable.Row;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionRequest.Change;
+import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.Get;
+import dev.stator.core.wire.PartitionRequest.OnItem;
 import dev.stator.core.wire.PartitionRequest.Range;
+import dev.stator.core.wire.PartitionRequest.ReadVersion;
 import dev.stator.core.wire.PartitionRequest.Write;
 import dev.stator.core.wire.PartitionResponse;
-import dev.stator.core.wire.PartitionResponse.ConditionFailed;
+import dev.stator.core.wire.PartitionResponse.Conflict;
 import dev.stator.core.wire.PartitionResponse.Got;
+import dev.stator.core.wire.PartitionResponse.GotVersion;
 import dev.stator.core.wire.PartitionResponse.Indeterminate;
+import dev.stator.core.wire.PartitionResponse.Moved;
 import dev.stator.core.wire.PartitionResponse.Page;
 import dev.stator.core.wire.PartitionResponse.Refused;
 import dev.stator.core.wire.PartitionResponse.Written;
-import dev.stator.model.AttributeValue;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
-import dev.stator.model.ItemSize;
-import dev.stator.model.error.ApiException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a history against the log that was committed in the end. The log must be what comes of its
- * own requests evaluated one after the other; each answer must be that of some position of the log;
- * and the positions must agree with real time: an operation that was answered before another was
- * asked does not come after it, and none comes after what was committed when it was answered.
+ * Compares a cluster with a {@link PlainTable} while it runs. The model takes each write when the
+ * leader does, on the whole log of that moment, and so says what the answer and the entry must be.
+ *
+ * <p>It also holds the rules of order. The writes of a key are evaluated as they came, and under a
+ * lease. No entry of a key comes between the evaluation of a write and its own entry. No answer
+ * leaves before the entry on which it rests is committed. A write fails only for a reason of its
+ * own, and then has no entry.
  */
-final class HistoryChecker {
-    private final History history;
-    private final List<LogEntry> log;
-    private final List<PlacementKey> keys;
-    private final SequencedMap<PlacementKey, List<Version>> versions = new LinkedHashMap<>();
-    private final Map<DeleteEntry, List<Operation>> openDeleters = new LinkedHashMap<>();
-    private final Map<Operation, DeleteEntry> deleted = new LinkedHashMap<>();
-    private long maxDeleteMicros;
+final class HistoryChecker implements ClusterWatch {
+    /** What the model has said to a write. */
+    private static final class Verdict {
+        private final Outcome outcome;
+        private final Moment at;
+        private final Row before;
+        private final boolean mayBeBlind;
 
-    /** An item from an LSN on. */
-    private record Version(long lsn, Optional<Item> item, long timestampMicros) {}
+        /** Null where a write needs no entry. A blind delete of a missing item may have one. */
+        private @Nullable Effect effect;
 
-    /** An entry that deletes an item. */
-    private record DeleteEntry(long lsn, PlacementKey key, Optional<Item> before) {}
+        /** The answer rests on this position: that of its own entry, once it has one. */
+        private Position basis;
 
-    /** What a write comes to. */
-    private record Result(PartitionResponse answer, boolean changes, Optional<Item> after) {}
+        private boolean isProposed;
+        private @Nullable PartitionResponse refusalOfLog;
 
-    HistoryChecker(History history, List<LogEntry> log, List<PlacementKey> keys) {
-        this.history = history;
-        this.log = log;
-        this.keys = keys;
-        for (PlacementKey key : keys) {
-            versions.put(key, new ArrayList<>(List.of(new Version(0, Optional.empty(), 0))));
+        Verdict(OnItem<?> request, PlainTable table, Moment at, Position basis) {
+            this.outcome = table.evaluate(request, at);
+            this.at = at;
+            this.before = table.row(request.key());
+            this.basis = basis;
+            this.effect = outcome.effect();
+            this.mayBeBlind = request instanceof Write write && write.blind() && table.isPlain();
+            if (mayBeBlind && effect == null && outcome.answer() instanceof Written) {
+                effect = table.localWrite(request.key(), null, at);
+            }
         }
     }
 
-    void check() {
-        for (LogEntry entry : log) {
-            if (entry.kind() == LogEntry.Kind.COMMAND) {
-                replay(entry);
+    /**
+     * The table after an entry.
+     *
+     * @param keys that the entry concerns
+     * @param oldestMicros the earliest timestamp that it gives
+     */
+    private record Position(
+            int lsn,
+            PlainTable table,
+            List<PlacementKey> keys,
+            long oldestMicros,
+            boolean isKept) {}
+
+    private final List<PlacementKey> keys;
+    private final Map<String, Integer> reached;
+    private final List<Position> log = new ArrayList<>();
+    private final Map<Operation, Verdict> verdicts = new HashMap<>();
+    private final Map<PlacementKey, Operation> unproposed = new LinkedHashMap<>();
+    private final Map<PlacementKey, Integer> lastEvaluated = new HashMap<>();
+    private final Map<ScriptedHost, Long> settledMicros = new HashMap<>();
+
+    /** Of each consistent read, the latest position that an answer had shown before it came. */
+    private final Map<Operation, Long> floors = new HashMap<>();
+
+    private long shownLsn;
+    private @Nullable Operation arriving;
+    private byte @Nullable [] failedKey;
+    private boolean leadershipEnds;
+
+    /**
+     * @param reached counts the shortcuts that are taken, and the kinds of entries
+     */
+    HistoryChecker(PlainTable empty, List<PlacementKey> keys, Map<String, Integer> reached) {
+        this.keys = keys;
+        this.reached = reached;
+        log.add(new Position(0, empty, List.of(), Long.MAX_VALUE, false));
+    }
+
+    /** Returns the table at the end of the log. */
+    PlainTable table() {
+        return log.getLast().table();
+    }
+
+    static void require(boolean holds, String promise, @Nullable Object... found) {
+        if (!holds) {
+            String text = promise + ", but: " + Arrays.toString(found);
+            throw new AssertionError(text.replaceAll("x{100,}", "x..."));
+        }
+    }
+
+    private void count(boolean isReached, String what) {
+        if (isReached) {
+            reached.merge(what, 1, Integer::sum);
+        }
+    }
+
+    private Moment momentOf(ScriptedHost host) {
+        return new Moment(host.wallClockMillis * 1_000, settledMicros.getOrDefault(host, 0L));
+    }
+
+    // ---- Evaluation
+
+    @Override
+    public void invoked(Operation operation) {
+        arriving = operation;
+        if (operation.request.needsLeader()) {
+            floors.put(operation, shownLsn);
+        }
+    }
+
+    @Override
+    public void evaluates(Operation operation, ScriptedHost host, long committedLsn) {
+        if (operation.hasGivenUp || !host.serves) {
+            return;
+        }
+        OnItem<?> request = (OnItem<?>) operation.request;
+        PlacementKey key = request.key();
+        require(table().range().contains(key), "a partition writes only its own keys", operation);
+        Integer last = lastEvaluated.put(key, operation.id);
+        require(last == null || last < operation.id, "a key's writes keep their order", operation);
+        requireEntry(unproposed.remove(key));
+        Verdict verdict = new Verdict(request, table(), momentOf(host), basisOf(key));
+        verdicts.put(operation, verdict);
+        if (verdict.effect != null) {
+            unproposed.put(key, operation);
+        }
+
+        long lsn = verdict.before.lsn();
+        count(lsn > committedLsn, "write on an uncommitted image");
+        count(lsn > committedLsn && verdict.effect == null, "answer that waits for another write");
+        boolean isFromCache = operation.equals(arriving) && !verdict.mayBeBlind;
+        count(isFromCache && lsn > host.storedLsn && lsn <= operation.takenLsn, "unstored item");
+        count(isFromCache && lsn > 0 && lsn <= host.storedLsn, "cached item");
+        count(host.isCompletingRead && lsn > 0, "evicted item");
+    }
+
+    /** Returns the last entry of a key, or of its item collection where that has a size. */
+    private Position basisOf(PlacementKey key) {
+        long lsn = table().row(key).lsn();
+        if (table().hasLocalIndexes()) {
+            for (PlacementKey other : keys) {
+                if (other.collection().equals(key.collection())) {
+                    lsn = Math.max(lsn, table().row(other).lsn());
+                }
             }
         }
-        for (Operation operation : history.operations()) {
-            checkEffect(operation);
-        }
-        checkRealTime();
+        return log.get((int) lsn);
+    }
+
+    private void requireEntry(@Nullable Operation operation) {
+        Verdict verdict = verdicts.get(operation);
+        require(
+                verdict == null || verdict.outcome.effect() == null,
+                "a write that changes its item is proposed before anything else happens",
+                operation);
+    }
+
+    @Override
+    public void stepEnded() {
+        unproposed.values().forEach(this::requireEntry);
+        unproposed.clear();
+        arriving = null;
+        failedKey = null;
+        leadershipEnds = false;
     }
 
     // ---- The log
 
-    private void replay(LogEntry entry) {
-        Command.Changes command = (Command.Changes) CommandCodec.decode(entry.payload());
-        Command.Change change = command.changes().getFirst();
-        List<Version> ofKey = versionsOf(change.key());
-        Version before = ofKey.getLast();
-        Version after =
-                switch (change) {
-                    case Command.Change.Put put ->
-                            new Version(
-                                    entry.lsn(),
-                                    Optional.of(put.item().item()),
-                                    put.item().timestampMicros());
-                    case Command.Change.Delete delete ->
-                            new Version(entry.lsn(), Optional.empty(), delete.timestampMicros());
-                };
-        if (after.item().isPresent()) {
-            Operation cause = writerOf(after.item().get());
-            Result expected = evaluate((Write) cause.request, before.item());
-            assertThat(expected.changes()).as("%s was to change nothing", cause).isTrue();
-            assertThat(after.item())
-                    .as("entry %s of %s, evaluated on %s", entry, cause, before)
-                    .isEqualTo(expected.after());
-            cause.lsn = entry.lsn();
-        } else {
-            findDeleter(new DeleteEntry(entry.lsn(), change.key(), before.item()));
-        }
-        assertThat(after.timestampMicros())
-                .as("the time of entry %s", entry)
-                .isGreaterThan(before.item().isPresent() ? before.timestampMicros() : 0)
-                .isGreaterThan(maxDeleteMicros);
-        if (after.item().isEmpty()) {
-            maxDeleteMicros = after.timestampMicros();
-        }
-        ofKey.add(after);
-    }
-
-    private List<Version> versionsOf(PlacementKey key) {
-        List<Version> ofKey = versions.get(key);
-        if (ofKey == null) {
-            throw new AssertionError("unknown key " + key);
-        }
-        return ofKey;
-    }
-
-    /** Puts and updates leave their number in the item. */
-    private Operation writerOf(Item item) {
-        if (!(item.get("by") instanceof AttributeValue.N(var number))) {
-            throw new AssertionError("nobody wrote " + item);
-        }
-        Operation cause = history.operations().get(number.value().intValueExact());
-        assertThat(cause.lsn).as("%s took effect before", cause).isZero();
-        return cause;
-    }
-
-    /**
-     * A delete leaves no trace. Its answer names the item that it deleted, where there is one; of
-     * those whose outcome is open any will do that fits, as long as each has one effect at most.
-     */
-    private void findDeleter(DeleteEntry entry) {
-        List<Operation> open = new ArrayList<>();
-        for (Operation operation : history.operations()) {
-            if (fits(operation, entry)) {
-                if (operation.response instanceof Written && operation.lsn == 0) {
-                    operation.lsn = entry.lsn();
-                    return;
-                }
-                open.add(operation);
+    @Override
+    public void appended(LogEntry entry, ScriptedHost host) {
+        PlainTable table = table();
+        if (entry.kind() == LogEntry.Kind.COMMAND) {
+            Command command = CommandCodec.decode(entry.payload());
+            if (!keysOf(command).isEmpty()) {
+                appendWrites(entry, keysOf(command), host);
+                return;
+            } else if (command instanceof Command.TableDefined defined) {
+                table = table.defined(defined.catalog().definition());
+            } else if (command instanceof Command.SplitOff split) {
+                table = table.within(new KeyRange(table.range().from(), split.range().from()));
+                count(true, "split");
             }
         }
-        openDeleters.put(entry, open);
-        assertThat(assign(entry, new HashSet<>())).as("who made the delete %s", entry).isTrue();
+        log.add(new Position(log.size(), table, List.of(), Long.MAX_VALUE, false));
     }
 
-    private static boolean fits(Operation operation, DeleteEntry entry) {
-        if (!(operation.request instanceof Write write)
-                || !write.key().equals(entry.key())
-                || !(write.change() instanceof PartitionRequest.Change.Delete)) {
-            return false;
-        }
-        Result result = evaluate(write, entry.before());
-        return result.changes()
-                && (mayHaveHappened(operation) || result.answer().equals(operation.response));
-    }
-
-    private static boolean mayHaveHappened(Operation operation) {
-        return operation.response == null || operation.response instanceof Indeterminate;
-    }
-
-    /** One step of matching: gives the entry a deleter, moving others to other ones if need be. */
-    private boolean assign(DeleteEntry entry, Set<Operation> tried) {
-        for (Operation operation : openDeleters.getOrDefault(entry, List.of())) {
-            if (mayHaveHappened(operation) && tried.add(operation)) {
-                DeleteEntry other = deleted.get(operation);
-                if (other == null || assign(other, tried)) {
-                    deleted.put(operation, entry);
-                    operation.lsn = entry.lsn();
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    /** The service's rules once more, in the plainest way. */
-    private static Result evaluate(Write write, Optional<Item> before) {
-        int beforeSize = before.map(ItemSize::of).orElse(0);
-        boolean holds =
-                write.condition().isEmpty()
-                        || write.condition().get().matches(before.orElse(Item.EMPTY));
-        if (!holds) {
-            return new Result(new ConditionFailed(before, beforeSize), false, before);
-        }
-        Optional<Item> after;
-        try {
-            after =
-                    switch (write.change()) {
-                        case PartitionRequest.Change.Put(Item item) -> Optional.of(item);
-                        case PartitionRequest.Change.Delete() -> Optional.empty();
-                        case PartitionRequest.Change.Replicated _,
-                                PartitionRequest.Change.Purge _ ->
-                                throw new AssertionError("a global table");
-                        case PartitionRequest.Change.Load(Item item) ->
-                                before.or(() -> Optional.of(item));
-                        case PartitionRequest.Change.Update(Item key, var update, var _) ->
-                                Optional.ofNullable(update.apply(before.orElse(null), key));
-                    };
-        } catch (ApiException e) {
-            return new Result(new Refused(e.error(), beforeSize), false, before);
-        }
-        Written written = new Written(before, after, beforeSize, after.map(ItemSize::of).orElse(0));
-        return new Result(written, before.isPresent() || after.isPresent(), after);
-    }
-
-    // ---- The answers
-
-    /** What has taken effect is answered so, or the answer leaves it open; and the reverse. */
-    private static void checkEffect(Operation operation) {
-        boolean mayHaveEffect =
-                mayHaveHappened(operation)
-                        || (operation.response != null && isChange(operation.response));
-        assertThat(operation.lsn == 0 || mayHaveEffect)
-                .as("%s took effect at %s", operation, operation.lsn)
-                .isTrue();
-        if (operation.response != null && isChange(operation.response)) {
-            assertThat(operation.lsn).as("%s was lost", operation).isPositive();
-            assertThat(operation.lsn)
-                    .as("%s before it was committed", operation)
-                    .isLessThanOrEqualTo(operation.committedLsn);
-        }
-    }
-
-    private static boolean isChange(PartitionResponse response) {
-        return response instanceof Written written
-                && (written.before().isPresent() || written.after().isPresent());
-    }
-
-    private void checkRealTime() {
-        List<Operation> done = new ArrayList<>();
-        List<Long> positions = new ArrayList<>();
-        for (Operation operation : history.inOrderOfAnswers()) {
-            long floor = 0;
-            for (int i = 0; i < done.size() && done.get(i).answeredAt < operation.invokedAt; i++) {
-                floor = Math.max(floor, positions.get(i));
-            }
-            done.add(operation);
-            positions.add(position(operation, floor));
-        }
-    }
-
-    /** The earliest position that explains the answer, not before the floor; zero if any does. */
-    private long position(Operation operation, long floor) {
-        PartitionResponse response = operation.response;
-        if (response == null) {
-            throw new AssertionError("an answer that is none");
-        }
-        return switch (response) {
-            case Written written when isChange(written) -> {
-                assertThat(operation.lsn).as("%s, too late", operation).isGreaterThan(floor);
-                checkAnswer(operation);
-                yield operation.lsn;
-            }
-            case Written ignored -> positionOfUnchanged(operation, floor);
-            case ConditionFailed ignored -> positionOfUnchanged(operation, floor);
-            case Refused ignored -> positionOfUnchanged(operation, floor);
-            case Got got -> {
-                Get get = (Get) operation.request;
-                long position =
-                        position(
-                                operation,
-                                get.key(),
-                                get.consistent() ? floor : 0,
-                                item -> item.equals(got.item()));
-                yield get.consistent() ? position : 0;
-            }
-            case Page page -> positionOfPage(operation, page, floor);
-            case PartitionResponse.NotLeader ignored -> 0;
-            case PartitionResponse.Unavailable ignored -> 0;
-            case PartitionResponse.Moved moved -> throw new AssertionError(moved);
-            case Indeterminate ignored -> 0;
-            case PartitionResponse.Conflict _,
-                    PartitionResponse.Overloaded _,
-                    PartitionResponse.OverCap _,
-                    PartitionResponse.Finished _,
-                    PartitionResponse.ChangesRead _,
-                    PartitionResponse.KeptChanges _,
-                    PartitionResponse.ItemsRead _,
-                    PartitionResponse.StreamShardEnded _,
-                    PartitionResponse.BatchAnswered _,
-                    PartitionResponse.GotVersion _,
-                    PartitionResponse.Untimely _,
-                    PartitionResponse.NotHere _ ->
-                    throw new AssertionError("nobody asked for that: " + operation);
+    private static List<PlacementKey> keysOf(Command command) {
+        return switch (command) {
+            case Command.Changes it -> it.changes().stream().map(Command.Change::key).toList();
+            case Command.RecordedChanges it -> keysOf(new Command.Changes(it.changes()));
+            case Command.CollectionChanges it -> keysOf(it.changes());
+            case Command.TrackedChange it -> keysOf(CommandCodec.decode(it.change()));
+            case Command.Prepared it -> List.of(it.key());
+            case Command.TransactionFinished it -> List.of(it.key());
+            case Command.TombstonePurged it -> List.of(it.key());
+            default -> List.of();
         };
     }
 
-    private void checkAnswer(Operation operation) {
-        Write write = (Write) operation.request;
-        Optional<Item> before = Optional.empty();
-        for (Version version : versionsOf(write.key())) {
-            if (version.lsn() < operation.lsn) {
-                before = version.item();
+    private void appendWrites(LogEntry entry, List<PlacementKey> written, ScriptedHost host) {
+        PlainTable table = table();
+        var followers = new EntryFollowers(entry, table);
+        List<Verdict> causes = new ArrayList<>();
+        long oldestMicros = Long.MAX_VALUE;
+        for (PlacementKey key : written) {
+            Operation operation = unproposed.remove(key);
+            Verdict verdict = verdicts.get(operation);
+            if (verdict == null) {
+                require(host.serves, "only a leader with a lease writes", entry);
+                var expire = new PartitionRequest.Expire(key, 0);
+                verdict = new Verdict(expire, table, momentOf(host), log.getLast());
+                count(true, "expiry");
             }
+            Effect effect = verdict.effect;
+            require(effect != null, "an entry has a write that needs it", entry, operation);
+            require(
+                    verdict.before.equals(table.row(key)),
+                    "a write is evaluated on exactly the log below its entry",
+                    operation);
+            followers.expect(key, Objects.requireNonNull(effect), operation == null);
+            if (host.clockJumps != null && effect.micros() > verdict.at.clockMicros() + 500_000) {
+                followers.requireDating();
+                count(true, "dated write");
+            }
+            table = table.after(key, effect, entry.lsn());
+            boolean isPurge =
+                    operation != null
+                            && operation.request instanceof Write write
+                            && write.change() instanceof Change.Purge;
+            if (effect.micros() != 0 && !isPurge) {
+                oldestMicros = Math.min(oldestMicros, effect.micros());
+            }
+            count(isPurge, "purge");
+            count(verdict.outcome.effect() == null, "blind delete");
+            count(verdict.before.held() != null && effect.micros() != 0, "commit");
+            causes.add(verdict);
         }
-        assertThat(operation.response).isEqualTo(evaluate(write, before).answer());
+        followers.check(reached);
+        count(written.size() > 1, "shared entry");
+        log.add(new Position(log.size(), table, written, oldestMicros, followers.isKept()));
+        for (Verdict cause : causes) {
+            cause.isProposed = true;
+            cause.basis = log.getLast();
+        }
     }
 
-    private long positionOfUnchanged(Operation operation, long floor) {
-        Write write = (Write) operation.request;
-        return position(
-                operation,
-                write.key(),
-                floor,
-                item -> {
-                    Result result = evaluate(write, item);
-                    return !result.changes() && result.answer().equals(operation.response);
-                });
+    @Override
+    public void refused(byte[] command, ScriptedHost host) {
+        for (PlacementKey key : keysOf(CommandCodec.decode(command))) {
+            Operation operation = unproposed.remove(key);
+            Verdict verdict = verdicts.get(operation);
+            if (operation != null && verdict != null) {
+                // A coordinator would take DISK_FULL, which is served, for the transaction's end.
+                verdict.refusalOfLog =
+                        operation.request instanceof Finish
+                                ? Refusals.NOT_PROPOSED
+                                : host.notProposed();
+            }
+        }
     }
 
-    private long positionOfPage(Operation operation, Page page, long floor) {
-        Map<PlacementKey, Item> read = new LinkedHashMap<>();
-        for (Item item : page.items()) {
-            if (!(item.get("pk") instanceof AttributeValue.S pk)) {
-                throw new AssertionError("an item without a key in " + operation);
-            }
-            assertThat(read.put(PlacementKey.of(pk), item)).as("twice in %s", operation).isNull();
+    @Override
+    public void truncated(long lsn) {
+        log.subList((int) lsn + 1, log.size()).clear();
+    }
+
+    @Override
+    public void followsChild(ReplicaDescriptor child) {
+        Position split = log.removeLast();
+        PlainTable table = split.table().within(child.range());
+        log.add(new Position(split.lsn(), table, List.of(), Long.MAX_VALUE, false));
+        shownLsn = Math.min(shownLsn, split.lsn());
+        count(true, "child of a split");
+    }
+
+    @Override
+    public void settled(long micros, ScriptedHost host, long committedLsn) {
+        settledMicros.merge(host, micros, Math::max);
+        for (Position position : log.subList((int) committedLsn + 1, log.size())) {
+            require(
+                    micros < position.oldestMicros(),
+                    "the settled time is below every uncommitted change",
+                    micros,
+                    position.lsn());
         }
-        boolean consistent = ((Range) operation.request).consistent();
-        long position = 0;
         for (PlacementKey key : keys) {
-            Optional<Item> item = Optional.ofNullable(read.get(key));
-            position =
-                    Math.max(
-                            position,
-                            position(operation, key, consistent ? floor : 0, item::equals));
+            PlainTable.Held held = table().row(key).held();
+            require(
+                    held == null
+                            || !table().range().contains(key)
+                            || micros < held.mark().timestampMicros(),
+                    "the settled time is below every prepared transaction",
+                    micros,
+                    held);
         }
-        return consistent ? position : 0;
-    }
-
-    private long position(
-            Operation operation, PlacementKey key, long floor, Predicate<Optional<Item>> explains) {
-        List<Version> ofKey = versionsOf(key);
-        for (int i = 0; i < ofKey.size(); i++) {
-            Version version = ofKey.get(i);
-            long until = i + 1 < ofKey.size() ? ofKey.get(i + 1).lsn() : Long.MAX_VALUE;
-            boolean inTime = until > floor && version.lsn() <= operation.committedLsn;
-            if (inTime && explains.test(version.item())) {
-                return Math.max(version.lsn(), floor);
-            }
-        }
-        throw new AssertionError(
-                "no state from "
-                        + floor
-                        + " to "
-                        + operation.committedLsn
-                        + " explains "
-                        + operation
-                        + ": "
-                        + ofKey);
     }
 
     // ---- The stores
 
-    /** All replicas have the items and the state that follow from the log. */
-    void checkReplica(ScriptedHost host) {
-        assertThat(host.storedLsn).isEqualTo(log.size());
-        assertThat(PartitionState.decode(host.state))
-                .isEqualTo(new PartitionState(log.getLast().ballot(), maxDeleteMicros));
-        SequencedMap<PlacementKey, Item> expected = new LinkedHashMap<>();
-        for (PlacementKey key : keys) {
-            versionsOf(key).getLast().item().ifPresent(item -> expected.put(key, item));
+    @Override
+    public void stored(StoreBatch batch, ScriptedHost host) {
+        Position position = log.get((int) batch.appliedLsn());
+        require(
+                batch.logged().isPresent() == position.isKept(),
+                "the change log keeps the entries that have records",
+                position.lsn());
+        var store = new StoredRows(host, new GroupId(batch.groupId()), position.table());
+        store.checkState();
+        for (PlacementKey key : position.keys()) {
+            store.check(key);
+            store.checkExpiry(key, log.get(position.lsn() - 1).table().row(key).item());
         }
-        SequencedMap<PlacementKey, Item> stored = new LinkedHashMap<>();
-        host.store.forEach((key, value) ->
-                stored.put(StoreKey.placementKey(key), StoredItem.parse(value).item()));
-        assertThat(stored).isEqualTo(expected);
+    }
+
+    /** Compares all that a replica has with the end of the log. */
+    void checkReplica(ScriptedHost host, GroupId group) {
+        require(host.storedLsn == log.getLast().lsn(), "a replica stores the whole log");
+        var store = new StoredRows(host, group, table());
+        keys.stream().filter(table().range()::contains).forEach(store::check);
+        store.checkLocalIndexes();
+    }
+
+    // ---- Answers
+
+    @Override
+    public void readFails(byte[] key) {
+        failedKey = key;
+    }
+
+    @Override
+    public void leadershipEnds() {
+        leadershipEnds = true;
+    }
+
+    @Override
+    public void answered(Operation operation) {
+        PartitionResponse response = Objects.requireNonNull(operation.response);
+        if (operation.request instanceof OnItem<?> request) {
+            Verdict verdict = verdicts.get(operation);
+            if (verdict == null) {
+                require(isDeserved(operation, request.key()), "a refusal has a reason", operation);
+            } else {
+                checkWrite(operation, response, verdict);
+            }
+        } else if (response instanceof PartitionResponse.Served) {
+            checkRead(operation, response);
+        }
+    }
+
+    /** Returns whether a write that was never evaluated has deserved its answer. */
+    private boolean isDeserved(Operation operation, PlacementKey key) {
+        PartitionResponse response = operation.response;
+        if (response instanceof Moved || response instanceof PartitionResponse.NotHere) {
+            return !log.get((int) operation.committedLsn).table().range().contains(key);
+        } else if (Refusals.DAMAGED.equals(response)) {
+            return failedKey != null
+                    && List.of(key, key.collection()).contains(StoreKey.placementKey(failedKey));
+        }
+        return response instanceof PartitionResponse.NotLeader
+                || Refusals.NO_LEASE.equals(response)
+                || (Refusals.TOO_LATE.equals(response) && operation.hasGivenUp)
+                || (Refusals.LEADERSHIP_LOST.equals(response) && leadershipEnds);
+    }
+
+    private void checkWrite(Operation operation, PartitionResponse response, Verdict verdict) {
+        if (verdict.refusalOfLog != null) {
+            require(response.equals(verdict.refusalOfLog), "what is not logged fails", operation);
+            return;
+        } else if (leadershipEnds) {
+            require(
+                    response.equals(
+                            verdict.isProposed ? new Indeterminate() : Refusals.LEADERSHIP_LOST),
+                    "a lost leadership leaves open exactly the writes that are proposed",
+                    operation);
+            return;
+        }
+        PartitionResponse expected = verdict.outcome.answer();
+        if (verdict.mayBeBlind
+                && expected instanceof Written written
+                && written.beforeSizeBytes() > 0
+                && response instanceof Written told
+                && told.beforeSizeBytes() == 0) {
+            expected = new Written(Optional.empty(), Optional.empty(), 0, written.afterSizeBytes());
+            count(true, "blind write over an item");
+        } else if (verdict.mayBeBlind
+                && expected instanceof Refused refused
+                && response instanceof Refused told
+                && told.sizeBytes() == 0) {
+            expected = new Refused(refused.error(), 0);
+        }
+        require(isSame(response, expected), "an answer is the model's", operation, expected);
+        require(
+                verdict.isProposed || verdict.outcome.effect() == null,
+                "an acknowledged write has an entry",
+                operation);
+        int lsn = verdict.basis.lsn();
+        require(
+                lsn <= operation.committedLsn && log.get(lsn).table() == verdict.basis.table(),
+                "an answer leaves when the entry on which it rests is committed",
+                operation,
+                lsn);
+        count(!verdict.isProposed && response instanceof Written, "write without an entry");
+        shownLsn = Math.max(shownLsn, lsn);
+    }
+
+    /** The model knows neither the texts of errors, nor when a transaction has stalled. */
+    private static boolean isSame(PartitionResponse found, PartitionResponse expected) {
+        if (found instanceof Refused refused && expected instanceof Refused wanted) {
+            return refused.error().getClass() == wanted.error().getClass()
+                    && refused.sizeBytes() == wanted.sizeBytes();
+        } else if (found instanceof Conflict conflict && expected instanceof Conflict wanted) {
+            return conflict.with().equals(wanted.with());
+        }
+        return found.equals(expected);
+    }
+
+    private void checkRead(Operation operation, PartitionResponse response) {
+        if (operation.request instanceof Get get && response instanceof Got got) {
+            explain(operation, table -> itemOf(table, get.key()).equals(got.item()));
+        } else if (operation.request instanceof ReadVersion read
+                && response instanceof GotVersion got) {
+            explain(operation, table -> isVersion(got, table, read.key()));
+        } else if (operation.request instanceof Range range && response instanceof Page page) {
+            Map<PlacementKey, Item> found = new HashMap<>();
+            page.items().forEach(item -> found.put(LocalIndexTable.key(item), item));
+            require(found.size() == page.items().size(), "a page has a key once", operation);
+            for (PlacementKey key : keys) {
+                if (range.range().contains(key)) {
+                    Optional<Item> item = Optional.ofNullable(found.get(key));
+                    explain(operation, table -> itemOf(table, key).equals(item));
+                }
+            }
+        } else {
+            require(response instanceof Conflict, "a read is served", operation);
+        }
+    }
+
+    private static Optional<Item> itemOf(PlainTable table, PlacementKey key) {
+        return Optional.ofNullable(table.row(key).item());
+    }
+
+    private static boolean isVersion(GotVersion got, PlainTable table, PlacementKey key) {
+        PlainTable.Stamped item = table.row(key).stamped();
+        return table.row(key).held() == null
+                && itemOf(table, key).equals(got.item())
+                && got.versionMicros() == (item == null ? table.lastDeleteMicros() : item.micros());
+    }
+
+    /** Finds a position that was committed during a read, and that explains its answer. */
+    private void explain(Operation operation, Predicate<PlainTable> explains) {
+        long floor = Math.max(operation.takenLsn, floors.getOrDefault(operation, 0L));
+        long lsn = floor;
+        while (lsn <= operation.committedLsn && !explains.test(log.get((int) lsn).table())) {
+            lsn++;
+        }
+        require(
+                lsn <= operation.committedLsn,
+                "a read sees what was committed between its call and its answer",
+                operation,
+                floor);
+        if (operation.request.needsLeader()) {
+            shownLsn = Math.max(shownLsn, lsn);
+        }
     }
 }

@@ -78,9 +78,6 @@ class LocalIndexesHistoryTest {
         private final History history = new History();
         private final ScriptedCluster cluster;
 
-        /** Of each request, up to where the partition that got it had taken the log. */
-        private final List<Long> takenLsns = new ArrayList<>();
-
         /** The items from each LSN on. */
         private final NavigableMap<Long, Map<PlacementKey, Item>> states = new TreeMap<>();
 
@@ -88,13 +85,17 @@ class LocalIndexesHistoryTest {
             this.random = random;
             this.cluster =
                     new ScriptedCluster(
-                            random, history, LocalIndexTable.descriptor(), COLLECTION_BYTES_MAX);
+                            random,
+                            history,
+                            LocalIndexTable.descriptor(),
+                            COLLECTION_BYTES_MAX,
+                            new ClusterWatch() {});
         }
 
         void run() {
             for (int i = 0; i < STEPS; i++) {
                 if (random.nextInt(4) == 0) {
-                    takenLsns.add(cluster.send(request()));
+                    cluster.send(request());
                 } else {
                     cluster.step();
                 }
@@ -226,7 +227,7 @@ class LocalIndexesHistoryTest {
         private void checkPage(History.Operation operation, Range range, Page page) {
             LocalIndexRead read = range.index().orElseThrow();
             List<Map<PlacementKey, Item>> during =
-                    statesUpTo(takenLsns.get(operation.id), operation.committedLsn);
+                    statesUpTo(operation.takenLsn, operation.committedLsn);
             List<SequencedMap<PlacementKey, Item>> views = new ArrayList<>();
             during.forEach(state -> views.add(view(state.values(), read)));
             SequencedMap<PlacementKey, Item> found = new TreeMap<>();

@@ -1,39 +1,97 @@
 package dev.stator.core.partition;
 
-import static dev.stator.core.partition.Requests.EXISTS;
-import static dev.stator.core.partition.Requests.NOT_EXISTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionRequest.Change;
-import dev.stator.core.wire.PartitionRequest.PageBounds;
+import dev.stator.core.partition.History.Operation;
 import dev.stator.core.wire.PartitionResponse;
-import dev.stator.model.expression.Condition;
+import dev.stator.core.wire.PartitionResponse.Refused;
+import dev.stator.core.wire.PartitionResponse.Written;
+import dev.stator.model.error.Messages;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDefinition;
+import dev.stator.model.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random requests on few keys while everything around the partition goes as badly as it may, each
- * history checked against the log that came of it. Replay one seed with {@code ./build -pl core -am
- * test -Dtest=PartitionHistoryTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try
- * more by {@code -Dstator.seeds=N}.
+ * Random requests that take all shortcuts of a partition together, while its table is redefined and
+ * split, and while everything around it goes as badly as it may. A {@link HistoryChecker} compares
+ * each step with a plain model.
+ *
+ * <p>Replay one seed with {@code ./build -pl core -am test -Dtest=PartitionHistoryTest
+ * -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more by {@code -Dstator.seeds=N}.
  */
 class PartitionHistoryTest {
-    private static final int SEEDS = Integer.getInteger("stator.seeds", 300);
-    private static final int STEPS = 1_500;
-    private static final List<String> PKS = List.of("a", "b", "c");
+    private static final int SEEDS = Integer.getInteger("stator.seeds", 200);
+    private static final int STEPS = 2_500;
+    private static final long COLLECTION_BYTES_MAX = 3_000;
 
-    private final Map<String, Integer> answersByType = new TreeMap<>();
+    private static final List<PlacementKey> KEYS =
+            RandomRequests.PLACEMENTS.stream().sorted().toList();
+
+    private static final List<String> SHORTCUTS =
+            List.of(
+                    "blind write over an item",
+                    "blind delete",
+                    "shared entry",
+                    "cached item",
+                    "unstored item",
+                    "evicted item",
+                    "write on an uncommitted image",
+                    "answer that waits for another write",
+                    "write without an entry");
+
+    private static final List<String> FEATURES =
+            List.of(
+                    "stream record",
+                    "change for a global index",
+                    "write for a peer",
+                    "purge",
+                    "expiry",
+                    "commit",
+                    "dated write",
+                    "split",
+                    "child of a split");
+
+    /** Each must hit one write of a batch, while another write of that batch succeeds. */
+    private static final List<String> FAILURES =
+            List.of(
+                    "ConditionFailed",
+                    "Validation",
+                    "item size",
+                    "ItemCollectionSizeLimitExceeded",
+                    "full disk",
+                    "full log",
+                    "deadline",
+                    "Conflict",
+                    "Moved",
+                    "NotHere",
+                    "read error",
+                    "no lease",
+                    "lost leadership",
+                    "Indeterminate");
+
+    private static final Map<PartitionResponse, String> REFUSALS =
+            Map.of(
+                    PartitionHost.DISK_FULL, "full disk",
+                    Refusals.NOT_PROPOSED, "full log",
+                    Refusals.TOO_LATE, "deadline",
+                    Refusals.DAMAGED, "read error",
+                    Refusals.NO_LEASE, "no lease",
+                    Refusals.LEADERSHIP_LOST, "lost leadership");
+
+    private final Map<String, Integer> reached = new TreeMap<>();
 
     @Test
-    void everyHistoryIsLinearizable() {
+    void everyHistoryIsThatOfAPlainTable() {
         Long seed = Long.getLong("stator.seed");
         if (seed != null) {
             run(seed);
@@ -42,97 +100,116 @@ class PartitionHistoryTest {
         for (long next = 1; next <= SEEDS; next++) {
             run(next);
         }
-        // A test that never got into trouble would say nothing.
-        assertThat(answersByType)
-                .containsOnlyKeys(
-                        "ConditionFailed",
-                        "Got",
-                        "Indeterminate",
-                        "NotLeader",
-                        "Page",
-                        "Refused",
-                        "Unavailable",
-                        "Written",
-                        "none");
-        assertThat(answersByType.values()).allMatch(count -> count > SEEDS);
+        assertThat(Stream.of(SHORTCUTS, FEATURES, FAILURES).flatMap(List::stream))
+                .as("what the histories must reach; they reached %s", reached)
+                .allMatch(what -> reached.getOrDefault(what, 0) >= SEEDS / 40);
     }
 
     private void run(long seed) {
         try {
-            Random random = new Random(seed);
-            History history = new History();
-            ScriptedCluster cluster = new ScriptedCluster(random, history);
+            new OneHistory(new Random(new SplittableRandom(seed).nextLong())).run();
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("-Dstator.seed=" + seed + ": " + e.getMessage(), e);
+        }
+    }
+
+    private final class OneHistory {
+        private final Random random;
+        private final History history = new History();
+        private final HistoryChecker checker;
+        private final ScriptedCluster cluster;
+        private final RandomRequests requests;
+        private final List<List<Operation>> batches = new ArrayList<>();
+
+        /** Whether the table stays without a stream, an index and the like. */
+        private final boolean staysPlain;
+
+        private long definitions;
+
+        OneHistory(Random random) {
+            this.random = random;
+            boolean hasLocalIndexes = random.nextInt(5) == 0;
+            staysPlain = random.nextInt(3) == 0;
+            TableSchema local = LocalIndexTable.SCHEMA;
+            var definition =
+                    TableDefinition.of(
+                            hasLocalIndexes
+                                    ? local
+                                    : new TableSchema(
+                                            local.key(),
+                                            local.attributeDefinitions(),
+                                            List.of(),
+                                            List.of()));
+            var empty = new PlainTable(KeyRange.ALL, definition, COLLECTION_BYTES_MAX, Map.of(), 0);
+            checker = new HistoryChecker(empty, KEYS, reached);
+            cluster =
+                    new ScriptedCluster(
+                            random,
+                            history,
+                            hasLocalIndexes
+                                    ? LocalIndexTable.descriptor()
+                                    : LeaderFixture.descriptor(KeyRange.ALL),
+                            COLLECTION_BYTES_MAX,
+                            checker);
+            requests = new RandomRequests(random, checker::table, cluster::clockMicros);
+        }
+
+        void run() {
             for (int i = 0; i < STEPS; i++) {
-                if (random.nextInt(4) == 0) {
-                    cluster.send(request(random, cluster.nextRequest()));
+                int draw = random.nextInt(1_000);
+                if (draw < 110) {
+                    cluster.send(requests.request());
+                } else if (draw < 135) {
+                    batches.add(cluster.sendBatch(requests.batch()));
+                } else if (draw < 140 && !staysPlain) {
+                    definitions++;
+                    cluster.define(definitions, requests.definition(definitions));
+                } else if (draw == 999 && random.nextInt(3) == 0) {
+                    split();
                 } else {
                     cluster.step();
                 }
             }
             cluster.finish();
-            check(cluster, history);
-        } catch (Throwable e) {
-            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            for (int i = 0; i < 3; i++) {
+                checker.checkReplica(cluster.host(i), cluster.group());
+            }
+            for (Operation operation : history.operations()) {
+                HistoryChecker.require(
+                        operation.response != null || cluster.mayBeUnanswered(operation),
+                        "every request is answered",
+                        operation);
+            }
+            batches.forEach(this::countFailures);
+        }
+
+        /** Splits one item collection off, and goes on with the others. */
+        private void split() {
+            List<PlacementKey> keys =
+                    KEYS.stream().filter(checker.table().range()::contains).toList();
+            boolean followsChild = random.nextBoolean();
+            if (keys.size() > 3) {
+                cluster.split(
+                        keys.get(followsChild ? 3 : keys.size() - 1).collection(), followsChild);
+            }
+        }
+
+        private void countFailures(List<Operation> batch) {
+            if (batch.stream().anyMatch(operation -> operation.response instanceof Written)) {
+                for (Operation operation : batch) {
+                    reached.merge(
+                            nameOf(Objects.requireNonNull(operation.response)), 1, Integer::sum);
+                }
+            }
         }
     }
 
-    private void check(ScriptedCluster cluster, History history) {
-        List<PlacementKey> keys = new ArrayList<>();
-        PKS.forEach(pk -> keys.add(Requests.key(pk)));
-        HistoryChecker checker = new HistoryChecker(history, cluster.committedLog(), keys);
-        checker.check();
-        for (int i = 0; i < 3; i++) {
-            checker.checkReplica(cluster.host(i));
+    private static String nameOf(PartitionResponse response) {
+        if (response instanceof Refused refused && !REFUSALS.containsKey(refused)) {
+            return refused.error().message().equals(Messages.ITEM_TOO_LARGE)
+                    ? "item size"
+                    : refused.error().getClass().getSimpleName();
         }
-        for (History.Operation operation : history.operations()) {
-            PartitionResponse response = operation.response;
-            assertThat(response != null || cluster.mayBeUnanswered(operation.id))
-                    .as("never answered: %s", operation)
-                    .isTrue();
-            String type = response == null ? "none" : response.getClass().getSimpleName();
-            answersByType.merge(type, 1, Integer::sum);
-        }
-    }
-
-    private static PartitionRequest<?> request(Random random, int id) {
-        String pk = PKS.get(random.nextInt(PKS.size()));
-        return switch (random.nextInt(10)) {
-            case 0 -> Requests.get(pk, random.nextInt(4) != 0);
-            case 1 -> range(random.nextInt(4) != 0);
-            default -> Requests.write(pk, change(random, pk, id), condition(random));
-        };
-    }
-
-    private static PartitionRequest<?> range(boolean consistent) {
-        return new PartitionRequest.Range(
-                KeyRange.ALL,
-                true,
-                consistent,
-                Optional.empty(),
-                Optional.empty(),
-                new PageBounds(100, 1 << 20),
-                false,
-                List.of("pk"));
-    }
-
-    private static Change change(Random random, String pk, int id) {
-        return switch (random.nextInt(9)) {
-            case 0, 1 -> new Change.Delete();
-            case 2, 3, 4 -> new Change.Put(Requests.itemBy(pk, random.nextInt(4), id));
-            case 5 -> new Change.Update(Requests.keyItem(pk), Requests.add("pk", 1));
-            default ->
-                    new Change.Update(
-                            Requests.keyItem(pk), Requests.addBy(random.nextInt(4) - 1, id));
-        };
-    }
-
-    private static Optional<Condition> condition(Random random) {
-        return switch (random.nextInt(7)) {
-            case 0 -> Optional.of(EXISTS);
-            case 1 -> Optional.of(NOT_EXISTS);
-            case 2 -> Optional.of(Requests.vIs(random.nextInt(4)));
-            case 3 -> Optional.of(Requests.vBelow(random.nextInt(4)));
-            default -> Optional.empty();
-        };
+        return REFUSALS.getOrDefault(response, response.getClass().getSimpleName());
     }
 }

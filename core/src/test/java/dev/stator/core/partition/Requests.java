@@ -92,15 +92,6 @@ final class Requests {
                 List.of(new UpdateExpression.AddAction(DocumentPath.of(attribute), number(delta))));
     }
 
-    /** Adds to v and leaves who did it in by. */
-    static UpdateExpression addBy(long delta, long by) {
-        return update(
-                List.of(
-                        new UpdateExpression.SetAction(
-                                DocumentPath.of("by"), new UpdateOperand.Constant(number(by)))),
-                List.of(new UpdateExpression.AddAction(DocumentPath.of("v"), number(delta))));
-    }
-
     static UpdateExpression remove(String attribute) {
         return new UpdateExpression(
                 UpdateExpression.Origin.EXPRESSION,

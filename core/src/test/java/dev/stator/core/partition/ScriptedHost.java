@@ -3,6 +3,10 @@ package dev.stator.core.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.clock.ClockJumps;
+import dev.stator.core.partition.PartitionHost.Caller;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
@@ -25,6 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +48,9 @@ final class ScriptedHost implements PlainPartitionHost {
     long maySettleMicros;
     @Nullable ClockJumps clockJumps;
     boolean callersHaveGivenUp;
+    Predicate<TestCaller> hasGivenUp = _ -> false;
+    boolean isDiskFull;
+    boolean isCompletingRead;
     long collectionBytesMax = Long.MAX_VALUE;
 
     /** Whether a read sees the store as it is at the call, or else as it is at its completion. */
@@ -228,7 +236,12 @@ final class ScriptedHost implements PlainPartitionHost {
 
     @Override
     public boolean hasGivenUp(Caller caller) {
-        return callersHaveGivenUp;
+        return callersHaveGivenUp || (caller instanceof TestCaller test && hasGivenUp.test(test));
+    }
+
+    @Override
+    public PartitionResponse notProposed() {
+        return isDiskFull ? DISK_FULL : NOT_PROPOSED;
     }
 
     @Override
@@ -277,7 +290,9 @@ final class ScriptedHost implements PlainPartitionHost {
     /** Completes a read that waits. */
     void completeRead(int index) {
         Read read = reads.remove(index);
+        isCompletingRead = true;
         read.then().accept(read.looked() ? read.seen().orElse(null) : store.get(read.key()));
+        isCompletingRead = false;
     }
 
     void completeReads() {

@@ -60,7 +60,7 @@ class SplitConditionsTest {
         var order = new SplitPartition(group, child, key, FIRST, view);
         return parent.partition
                 .splitProposer()
-                .advance(order, new SplittingGroup(parent, MEMBERS, underWay), 0);
+                .advance(order, new SplittingGroup(parent.log, MEMBERS, underWay), 0);
     }
 
     private SplitDecided decide(GroupId child) {

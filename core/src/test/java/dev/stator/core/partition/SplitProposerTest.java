@@ -68,7 +68,7 @@ class SplitProposerTest {
                 new SplitPartition(group, CHILD, key(UPPER), LeaderFixture.SELF, Optional.empty());
         return parent.partition
                 .splitProposer()
-                .advance(order, new SplittingGroup(parent, MEMBERS, underWay), nowNanos);
+                .advance(order, new SplittingGroup(parent.log, MEMBERS, underWay), nowNanos);
     }
 
     /** Applies the split that is proposed; returns the child, which leads. */

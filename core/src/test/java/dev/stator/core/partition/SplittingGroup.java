@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import java.util.Optional;
  *
  * @param underWay what the split has to wait for
  */
-record SplittingGroup(LeaderFixture leader, List<Member> members, Optional<String> underWay)
+record SplittingGroup(List<LogEntry> log, List<Member> members, Optional<String> underWay)
         implements SplitProposer.Group {
     @Override
     public Optional<String> obstacle() {
@@ -23,6 +24,6 @@ record SplittingGroup(LeaderFixture leader, List<Member> members, Optional<Strin
 
     @Override
     public long nextLsn() {
-        return leader.log.size() + 1L;
+        return log.size() + 1L;
     }
 }

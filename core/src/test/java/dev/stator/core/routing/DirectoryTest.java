@@ -12,7 +12,9 @@ import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.routing.LittleCluster.End;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.TableContents;
@@ -177,5 +179,45 @@ class DirectoryTest {
         assertThat(partitionOf(705)).containsExactly(Optional.of(TABLE.partitions().get(5)));
         assertThat(cluster.sent)
                 .allMatch(envelope -> FeatureLevel.of(envelope.message()) == FeatureLevel.FIRST);
+    }
+
+    /** Returns a list that gets the table when the router has it. MemDS does not answer. */
+    private List<TableDescriptor> lookUp() {
+        cluster.silentMemDs.addAll(cluster.memDs.keySet());
+        List<TableDescriptor> found = new ArrayList<>();
+        cluster.start(context -> context.findTable("orders", table -> table.ifPresent(found::add)));
+        return found;
+    }
+
+    private void answer(Envelope question, TableDescriptor table) {
+        long callId = ((MetadataMessage.FindTable) question.message()).callId();
+        cluster.reply(question, new MetadataMessage.TableFound(callId, Optional.of(table), true));
+        cluster.settle();
+    }
+
+    @Test
+    void aTableIsCachedForATenthOfASecondFromTheQuestionNotFromTheAnswer() {
+        lookUp();
+        cluster.advance(60);
+        answer(cluster.sent.getFirst(), TABLE);
+
+        cluster.advance(35);
+        assertThat(lookUp()).containsExactly(TABLE);
+        cluster.advance(5);
+        assertThat(lookUp()).isEmpty();
+    }
+
+    @Test
+    void aLateAnswerDoesNotReplaceThatOfALaterQuestion() {
+        TableDescriptor indexed = SampleTables.indexed(TABLE, 9, 1);
+        lookUp();
+        Envelope first = cluster.sent.getLast();
+        cluster.advance(10);
+        lookUp();
+        answer(cluster.sent.getLast(), indexed);
+
+        answer(first, TABLE);
+
+        assertThat(lookUp()).containsExactly(indexed);
     }
 }

@@ -388,6 +388,14 @@ final class LittleCluster {
         return client;
     }
 
+    /** Starts a request of the API, and lets it go as far as it can. */
+    Client send(ApiRequest request) {
+        Client client = new Client();
+        router.start(client, request, caller, nowNanos(), WALL_MILLIS);
+        settle();
+        return client;
+    }
+
     void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
         router.load(table, rows, then, nowNanos(), WALL_MILLIS);
         settle();

@@ -5,6 +5,7 @@ import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.PartitionCall;
@@ -15,7 +16,11 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.BatchAnswered;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.core.wire.Version;
+import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.key.PlacementKey;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +30,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteBatchesTest extends RouterFixture {
     private List<Write> writes =
@@ -149,5 +156,65 @@ class WriteBatchesTest extends RouterFixture {
 
         assertThat(requests())
                 .containsExactly(new WriteBatch(writes.stream().map(Write::notBlind).toList()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, 2", "LOAD, 2", "REPLICATED, 2", "UPDATE, 1"})
+    void aCallEndsAtItsBytesAndTheNextOneTakesTheRest(String kind, int writesOfFirstCall) {
+        Item item = Item.of(Map.of("s", new AttributeValue.S("x".repeat(100 << 10))));
+        var version = new VersionedItem(KEY, new Version(1, "west", false), Optional.of(item), 0);
+        var nothing =
+                new UpdateExpression(
+                        UpdateExpression.Origin.EXPRESSION,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of());
+        PartitionRequest.Change change =
+                switch (kind) {
+                    case "PUT" -> new PartitionRequest.Change.Put(item);
+                    case "LOAD" -> new PartitionRequest.Change.Load(item);
+                    case "UPDATE" -> new PartitionRequest.Change.Update(item, nothing);
+                    default -> new PartitionRequest.Change.Replicated(version, "peer", 0, false);
+                };
+        writes =
+                writes.stream()
+                        .map(it ->
+                                new Write(it.key(), change, Optional.empty(), false, false, false))
+                        .toList();
+        cluster.replica =
+                (_, call) ->
+                        call.request() instanceof WriteBatch
+                                ? new BatchAnswered(List.of(WRITTEN, WRITTEN))
+                                : WRITTEN;
+
+        writeAll();
+
+        assertThat(requests()).hasSize(4 - writesOfFirstCall).endsWith(writes.getLast());
+        assertThat(ends.values()).containsExactly(DONE, DONE, DONE);
+    }
+
+    @Test
+    void anAnswerForAnotherNumberOfWritesLeavesAllOpen() {
+        cluster.replica = (_, _) -> new BatchAnswered(Collections.nCopies(4, WRITTEN));
+
+        writeAll();
+
+        assertThat(ends.values())
+                .hasSize(3)
+                .containsOnly(new Outcome.Failed<>(Failures.INTERNAL, false));
+    }
+
+    @Test
+    void aBatchForACachedTableThatIsGoneStartsAgainOnItsSuccessor() {
+        cluster.tables(SampleTables.entry("orders", 8, 1));
+        cluster.replica =
+                (_, call) ->
+                        call.group().value() == GROUP ? new PartitionResponse.NotHere() : WRITTEN;
+
+        writeAll();
+
+        assertThat(requests()).startsWith(new WriteBatch(writes));
+        assertThat(ends.values()).containsExactly(DONE, DONE, DONE);
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
@@ -73,5 +74,44 @@ class LogTicketsTest extends ShardFixture {
 
         tickets.onSynced(3);
         assertThat(intake.walFullNanos(9)).isZero();
+    }
+
+    @Test
+    void aSharedSyncTellsEachReplicaOnlyOfItsOwnRecordsInIt() {
+        LogTickets.Writer one = new CountingWriter(GROUP);
+        LogTickets.Writer other = new CountingWriter(OTHER_GROUP);
+        List.of(one, other, one, other, one).forEach(it -> tickets.append(it, record(0), 0));
+
+        tickets.onSynced(3);
+        assertThat(durable).containsExactly("2 of 7", "1 of 8");
+
+        durable.clear();
+        tickets.onSynced(3);
+        tickets.onSynced(4);
+        assertThat(durable).containsExactly("2 of 8");
+    }
+
+    private final class CountingWriter implements LogTickets.Writer {
+        private final GroupId id;
+        private int persisted;
+
+        CountingWriter(GroupId id) {
+            this.id = id;
+        }
+
+        @Override
+        public GroupId id() {
+            return id;
+        }
+
+        @Override
+        public void onRecordPersisted() {
+            persisted++;
+        }
+
+        @Override
+        public void afterSync() {
+            durable.add(persisted + " of " + id.value());
+        }
     }
 }
