@@ -191,10 +191,24 @@ public final class GlobalHistory {
         return isAtRest ? home.cluster().findTable(Region.TABLE) : Optional.empty();
     }
 
-    /** Makes the table regional, so that the home region's replicator comes to rest. */
+    /** Makes the table regional and ends its stream, so that the home region comes to rest. */
     public void removeOtherRegions() {
         if (isAtRest && !simulation.stopped()) {
-            script.steps().start(() -> operator.removeAllBut(home));
+            script.steps()
+                    .start(() -> {
+                        operator.removeAllBut(home);
+                        script.until(
+                                "the stream of the former global table is disabled",
+                                () ->
+                                        home.table()
+                                                        .filter(table ->
+                                                                table.settings().stream() != null)
+                                                        .isEmpty()
+                                                || home.attempt(
+                                                                TableCreation.withoutStream(
+                                                                        Region.TABLE))
+                                                        .isPresent());
+                    });
             runToItsEnd();
         }
     }

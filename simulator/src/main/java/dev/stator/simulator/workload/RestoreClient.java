@@ -7,10 +7,12 @@ import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
 import dev.stator.core.operations.api.ListBackupsResponse;
+import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.backups.BackupRequest;
 import dev.stator.core.operations.backups.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.backups.RestoreTableToPointInTimeRequest;
@@ -135,6 +137,22 @@ public final class RestoreClient {
         return Stream.concat(sources.stream(), workload.globalTable().stream()).toList();
     }
 
+    /** The clients of a global table set limits, which may be above the quota of the moment. */
+    private RestoreOverrides overridesOf(SimulatedTable source) {
+        if (sources.contains(source)) {
+            return RestoreOverrides.NONE;
+        }
+        OnDemandThroughput unlimited =
+                new OnDemandThroughput(OptionalLong.of(-1), OptionalLong.of(-1));
+        return new RestoreOverrides(
+                Optional.empty(),
+                new ThroughputSettings(Optional.empty(), Optional.of(unlimited), Optional.empty()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
     private SimulatedTable anySource() {
         return sources().get(random.nextInt(sources().size()));
     }
@@ -209,7 +227,7 @@ public final class RestoreClient {
         String target = "restored" + ++targets;
         send(
                 "restore backup",
-                new BackupRequest.RestoreTable(backup.arn, target, RestoreOverrides.NONE),
+                new BackupRequest.RestoreTable(backup.arn, target, overridesOf(backup.source)),
                 end -> {
                     switch (end) {
                         case Connection.End.Served(RestoreTableResponse begun) -> {
@@ -317,7 +335,7 @@ public final class RestoreClient {
             send(
                     "restore table",
                     new RestoreTableToPointInTimeRequest(
-                            source.name(), target, Optional.of(atMillis), RestoreOverrides.NONE),
+                            source.name(), target, Optional.of(atMillis), overridesOf(source)),
                     end -> {
                         isAccepted = end instanceof Connection.End.Served;
                         boolean mayExist = isAccepted || end instanceof Connection.End.Unknown;

@@ -97,7 +97,7 @@ public final class TableCreation {
     }
 
     /** Disables the stream of a table. */
-    static ApiRequest withoutStream(String name) {
+    public static ApiRequest withoutStream(String name) {
         TableOptions disabled =
                 new TableOptions(
                         Optional.of(new StreamSpecification(false, Optional.empty())),
