@@ -20,6 +20,11 @@ class ArchitectureTest {
         "dev.stator.model..", "dev.stator.replication..", "dev.stator.core.."
     };
 
+    /** The protocols outside the core that the simulator runs with its own time and randomness. */
+    private static final String[] ENTRY = {
+        "dev.stator.storage.formation..", "dev.stator.storage.join.."
+    };
+
     private final JavaClasses classes = MainClasses.all();
 
     @Test
@@ -155,6 +160,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(PURE)
+                .or()
+                .resideInAnyPackage(ENTRY)
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
@@ -167,6 +174,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(PURE)
+                .or()
+                .resideInAnyPackage(ENTRY)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

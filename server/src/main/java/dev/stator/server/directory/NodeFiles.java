@@ -24,6 +24,7 @@ import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.IdentityFiles;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.ReplaceableStore;
@@ -101,7 +102,10 @@ public final class NodeFiles implements AutoCloseable {
         this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
         this.failingDisk = directory;
         this.hostReplicas = hostReplicas;
-        NodeIdentity found = NodeIdentity.openOrMint(directory, UUID.randomUUID());
+        IdentityFiles.Run run =
+                new IdentityFiles(directory)
+                        .planRun(UUID.randomUUID(), new SecureRandom().nextLong());
+        NodeIdentity found = run.identity();
         this.identity = new StoredIdentity(directory, found);
         this.room =
                 new Room(
@@ -110,8 +114,7 @@ public final class NodeFiles implements AutoCloseable {
                                 : Optional.empty(),
                         identity::recordLevel);
         this.disk = new WaitingDisk(directory, room);
-        DataDirectory.checkNotForgetful(directory);
-        this.runs = RunHistory.plan(directory, found.initialized(), new SecureRandom().nextLong());
+        this.runs = run.runs();
         this.peerRuns = PeerRuns.open(new WaitingDisk(directory, room.withoutWaiting()));
         this.lastGroupLost =
                 hostReplicas ? Replacement.lastGroupLost(directory) : OptionalLong.empty();
@@ -165,7 +168,7 @@ public final class NodeFiles implements AutoCloseable {
      * for room from here on. Any other node fails, because it can start elsewhere.
      */
     public NodeFiles beginRun() throws IOException {
-        room.setWaiting(failingDisk.list().contains(DataDirectory.GENESIS_FILE));
+        room.setWaiting(failingDisk.list().contains(IdentityFiles.GENESIS_FILE));
         room.inFiles(failingDisk, () -> runs.store(failingDisk));
         return this;
     }
@@ -219,12 +222,7 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     public NodeId nodeId() {
-        return nodeId(identity.recorded());
-    }
-
-    public static NodeId nodeId(NodeIdentity identity) {
-        return new NodeId(
-                identity.id().getMostSignificantBits(), identity.id().getLeastSignificantBits());
+        return identity.recorded().nodeId();
     }
 
     /** Returns whether log, store and change log are in memory, and so end with the process. */
@@ -264,8 +262,8 @@ public final class NodeFiles implements AutoCloseable {
                 RunHistory.FILE_NAME,
                 PeerRuns.FILE_NAME,
                 Replacement.FILE_NAME,
-                DataDirectory.GENESIS_FILE,
-                DataDirectory.NODES_FILE);
+                IdentityFiles.GENESIS_FILE,
+                IdentityFiles.NODES_FILE);
     }
 
     /** Returns where the scrub keeps the rows that it heals. On a full disk its writes fail. */
@@ -300,9 +298,9 @@ public final class NodeFiles implements AutoCloseable {
         return peerRuns;
     }
 
-    /** See {@link DataDirectory#markForgetful}. */
+    /** See {@link IdentityFiles#markForgetful}. */
     public void markForgetful(String reason) throws IOException {
-        DataDirectory.markForgetful(disk(), reason);
+        new IdentityFiles(disk()).markForgetful(reason);
     }
 
     /** Returns the object through which writers wait for space on a full disk. */

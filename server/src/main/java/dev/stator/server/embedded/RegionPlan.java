@@ -5,10 +5,10 @@ import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.PeerEntry;
 import dev.stator.server.config.Setting;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.join.IdentityFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,7 +87,7 @@ record RegionPlan(
         return Files.exists(directory.resolve(NodeIdentity.FILE_NAME))
                 || EmbeddedConfig.ZONES.stream()
                         .map(zone -> directory.resolve(EmbeddedConfig.directoryOf(zone)))
-                        .anyMatch(zone -> Files.exists(zone.resolve(DataDirectory.GENESIS_FILE)));
+                        .anyMatch(zone -> Files.exists(zone.resolve(IdentityFiles.GENESIS_FILE)));
     }
 
     private static List<String> regionsIn(Path root) {

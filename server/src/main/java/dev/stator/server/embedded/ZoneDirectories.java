@@ -3,10 +3,8 @@ package dev.stator.server.embedded;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.embedded.SideBySide.Outcome;
-import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
@@ -14,10 +12,12 @@ import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.formation.Genesis;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.IdentityFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,7 +137,7 @@ final class ZoneDirectories {
                 && Files.exists(root.resolve(NodeIdentity.FILE_NAME))
                 && Files.exists(root.resolve(RunHistory.FILE_NAME))
                 && EmbeddedConfig.ZONES.stream()
-                        .noneMatch(zone -> has(zone, DataDirectory.GENESIS_FILE))) {
+                        .noneMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE))) {
             throw new StartException(
                     new StartFailure.NotInCluster(
                             "the data directory %s is that of a single node: start it with 'stator node', or give the directory that holds zone-a, zone-b and zone-c"
@@ -161,7 +161,7 @@ final class ZoneDirectories {
     private Genesis openAndForm() throws StartException, InterruptedException {
         boolean formed =
                 EmbeddedConfig.ZONES.stream()
-                        .anyMatch(zone -> has(zone, DataDirectory.GENESIS_FILE));
+                        .anyMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE));
         List<String> present = new ArrayList<>();
         for (String zone : EmbeddedConfig.ZONES) {
             if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
@@ -361,7 +361,7 @@ final class ZoneDirectories {
                     new StartFailure.DamagedDirectory(
                             directory(EmbeddedConfig.ZONES.getFirst()),
                             "none of the directories knows its cluster: the files '"
-                                    + DataDirectory.GENESIS_FILE
+                                    + IdentityFiles.GENESIS_FILE
                                     + "' are damaged"));
         }
         Genesis genesis = known.orElseGet(this::newGenesis);
@@ -385,7 +385,7 @@ final class ZoneDirectories {
      */
     private Optional<Genesis> readGenesis(String zone, NodeFiles node) throws StartException {
         try {
-            return new DurableFile(node.disk(), DataDirectory.GENESIS_FILE)
+            return new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE)
                     .read()
                     .map(Genesis::decode);
         } catch (DamagedFileException e) {
@@ -399,7 +399,7 @@ final class ZoneDirectories {
     private void writeGenesis(String zone, NodeFiles node, Genesis genesis) throws StartException {
         try {
             if (readGenesis(zone, node).isEmpty()) {
-                new DurableFile(node.disk(), DataDirectory.GENESIS_FILE).replace(genesis.encode());
+                new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE).replace(genesis.encode());
             }
         } catch (IOException e) {
             throw StartFailures.ofDirectory(directory(zone), e);

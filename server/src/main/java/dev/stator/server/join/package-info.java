@@ -1,7 +1,4 @@
-/**
- * How a starting node enters a cluster: the start check, formation, joining, and the refill of a
- * replaced disk.
- */
+/** The threads and sockets with which a node enters its cluster, and keeps its entry up to date. */
 @NullMarked
 package dev.stator.server.join;
 

@@ -5,7 +5,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.Setting;
-import dev.stator.server.formation.Genesis;
+import dev.stator.storage.formation.Genesis;
 
 /** Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice. */
 public final class ShardCount {

@@ -1,12 +1,12 @@
 package dev.stator.server.process;
 
 import dev.stator.core.wire.NodeList;
-import dev.stator.server.join.KnownNodes;
 import dev.stator.server.rpc.AnnouncedLevels;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.KnownThrottling;
+import dev.stator.storage.join.KnownNodes;
 import java.util.function.BooleanSupplier;
 
 /** What the node of {@code stator node} learns of its cluster, and tells its process. */

@@ -30,15 +30,10 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.formation.Genesis;
 import dev.stator.server.frontend.AccessKeys;
 import dev.stator.server.frontend.ClientListener;
 import dev.stator.server.frontend.Routers;
-import dev.stator.server.join.ClusterEntry;
-import dev.stator.server.join.ClusterJoin;
-import dev.stator.server.join.KnownNodes;
-import dev.stator.server.join.Newcomers;
-import dev.stator.server.join.NodeAddresses;
+import dev.stator.server.join.NodeStart;
 import dev.stator.server.join.OwnEntry;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
@@ -77,7 +72,10 @@ import dev.stator.server.sts.IssuerKeys;
 import dev.stator.server.transport.Transport;
 import dev.stator.server.triggers.FunctionCatalog;
 import dev.stator.server.triggers.Triggers;
+import dev.stator.storage.formation.Genesis;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.join.ClusterEntry;
+import dev.stator.storage.join.KnownNodes;
 import dev.stator.storage.store.RocksPartitionStore;
 import dev.stator.storage.store.SharedVectorCache;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -201,14 +199,14 @@ final class NodeProcess implements RunningServer {
         parts.push(rpc);
         StartFailures.checkListeners(
                 config.self().http(), config.access(), settings.get(Setting.METRICS));
-        ClusterEntry entry =
-                new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
+        NodeStart entry =
+                new NodeStart(config, directory, rpc, new HelloSender(group, security.tls()));
         NodeFiles files = entry.openFiles();
         parts.push(files);
         mayFollowOlder =
                 files.featureLevel() < FeatureLevel.WATCH && files.lastGroupLost().isEmpty();
         security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
-        return run(entry.enter(files, ShardCount.offered(config, processors)), files, rpc, threads);
+        return run(entry, files, rpc, threads);
     }
 
     private DataDirectory lockDirectory() throws IOException {
@@ -218,30 +216,25 @@ final class NodeProcess implements RunningServer {
         DataDirectory directory = DataDirectory.lock(config.self().dataDir());
         parts.push(directory);
         restorable = Optional.of(directory);
-        Optional<NodeIdentity> identity = directory.identity();
+        Optional<NodeIdentity> identity = directory.identityFiles().identity();
         security.tls().ifPresent(tls -> identity.ifPresent(own -> tls.levelInForce(own.level())));
         return directory;
     }
 
-    /** Starts the roles of a node that belongs to a cluster. */
-    private ClientListener run(
-            ClusterEntry.Entered entered, NodeFiles files, RpcServer rpc, NodeThreads threads)
-            throws StartException, IOException {
+    /** Waits until the node belongs to a cluster, and starts its roles. */
+    private ClientListener run(NodeStart entry, NodeFiles files, RpcServer rpc, NodeThreads threads)
+            throws StartException, IOException, InterruptedException {
+        ClusterEntry.Entered entered = entry.enter(files, ShardCount.offered(config, processors));
         MultiThreadIoEventLoopGroup group = threads.rpc();
         Genesis genesis = entered.genesis();
         int shards = ShardCount.ofNode(genesis);
         NodeId self = files.nodeId();
-        KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
-        nodes.checkPlaceOf(config, self);
-        NodeAddresses addresses = new NodeAddresses(config);
+        KnownNodes nodes = entered.nodes();
         security.tls().ifPresent(tls -> tls.know(nodes::nameOf));
         BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane =
                 (request, then) ->
                         routers.ifPresent(all -> all.administer(group.next(), request, then));
-        Newcomers newcomers =
-                new Newcomers(config.name(), genesis, nodes, addresses, () -> node, controlPlane);
-        parts.push(entered.formation().answerLater(newcomers)::interrupt);
-        rpc.onInquiry(name -> newcomers.answerInquiry(name, rpc::activityOf));
+        parts.push(entry.receive(entered, () -> node, controlPlane));
 
         AnnouncedLevels levels =
                 new AnnouncedLevels(offeredLevel(files), files.featureLevel(), this::raise);
@@ -268,7 +261,7 @@ final class NodeProcess implements RunningServer {
         parts.push(runtime::handOver);
         node = Optional.of(runtime);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
-        ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
+        ClusterNode place = entry.config().entryOf(self).inRack(config.self().rack());
         if (settings.get(Setting.CANARIES)) {
             canaries =
                     Optional.of(
@@ -280,7 +273,7 @@ final class NodeProcess implements RunningServer {
                                             controlPlane,
                                             watch.measures())));
         }
-        nodes.follow(present -> know(present, self, addresses));
+        nodes.follow(present -> know(present, self, entry));
         rpc.hasShards(shards);
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
@@ -517,12 +510,12 @@ final class NodeProcess implements RunningServer {
     }
 
     /** Passes a new list of nodes to all parts, or stops the process if this node was removed. */
-    private void know(NodeList nodes, NodeId self, NodeAddresses addresses) {
+    private void know(NodeList nodes, NodeId self, NodeStart entry) {
         if (nodes.find(self).isEmpty()) {
             stop("the node was taken out of the cluster");
             return;
         }
-        toOthers.ifPresent(transport -> transport.become(addresses.others(nodes, self)));
+        toOthers.ifPresent(transport -> transport.become(entry.addressesOfOthers(nodes, self)));
         routers.ifPresent(all -> all.know(nodes.nodes()));
         node.ifPresent(runtime -> runtime.know(nodes));
         canaries.ifPresent(part -> part.know(nodes.nodes()));

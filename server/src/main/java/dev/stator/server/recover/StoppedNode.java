@@ -6,19 +6,19 @@ import dev.stator.interchange.Shown;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.OtherFormatException;
 import dev.stator.storage.disk.ReadOnlyDisk;
+import dev.stator.storage.formation.Genesis;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.IdentityFiles;
 import dev.stator.storage.store.ReadOnlyStore;
 import dev.stator.storage.store.SoundRows;
 import dev.stator.storage.wal.SharedWal;
@@ -132,14 +132,14 @@ final class StoppedNode implements AutoCloseable {
             damaged(NodeIdentity.FILE_NAME + ": it is gone");
         }
         id = identity.map(NodeIdentity::id);
-        DurableFile cluster = new DurableFile(disk, DataDirectory.GENESIS_FILE);
-        attempt(DataDirectory.GENESIS_FILE, () -> genesis = cluster.read().map(Genesis::decode));
+        DurableFile cluster = new DurableFile(disk, IdentityFiles.GENESIS_FILE);
+        attempt(IdentityFiles.GENESIS_FILE, () -> genesis = cluster.read().map(Genesis::decode));
         attempt(RunHistory.FILE_NAME, () -> runs = RunHistory.read(disk));
         attempt(PeerRuns.FILE_NAME, () -> peerRuns = Optional.of(PeerRuns.open(disk)));
         attempt(
                 Replacement.FILE_NAME,
                 () -> lastGroupLost = Replacement.lastGroupLost(disk).orElse(0));
-        isOlderCopy = !attempt("an older copy", () -> DataDirectory.checkNotForgetful(disk));
+        isOlderCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotForgetful());
     }
 
     private boolean hostsReplicas() {

@@ -1,6 +1,6 @@
 package dev.stator.server.rpc;
 
-import dev.stator.server.formation.Inquiry.Activity;
+import dev.stator.storage.formation.Inquiry.Activity;
 import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -7,7 +7,7 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
-import dev.stator.server.directory.DataDirectory;
+import dev.stator.storage.join.IdentityFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class RegionPlanTest {
     private static void formCluster(Path directory) throws IOException {
         Files.createFile(
                 Files.createDirectories(directory.resolve("zone-b"))
-                        .resolve(DataDirectory.GENESIS_FILE));
+                        .resolve(IdentityFiles.GENESIS_FILE));
     }
 
     @Test

@@ -8,13 +8,13 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
 import dev.stator.server.config.Settings;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.FreePorts;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.process.ClusterLauncher;
 import dev.stator.storage.disk.DurableFile;
+import dev.stator.storage.formation.Genesis;
+import dev.stator.storage.join.IdentityFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class ClusterFormationTest {
                             new Genesis.Founder("alpha", "a", files.nodeId()),
                             new Genesis.Founder("beta", "b", new NodeId(1, 1)),
                             new Genesis.Founder("gamma", "c", new NodeId(1, 2)));
-            new DurableFile(files.disk(), DataDirectory.GENESIS_FILE)
+            new DurableFile(files.disk(), IdentityFiles.GENESIS_FILE)
                     .replace(new Genesis(UUID.randomUUID(), members, 1).encode());
         }
         List<NodeEntry> nodes = new ArrayList<>();

@@ -12,7 +12,6 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.ApiCalls;
 import dev.stator.server.launch.DirectoryContent;
 import dev.stator.server.launch.FreePorts;
@@ -23,6 +22,8 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.disk.FileHeader;
+import dev.stator.storage.formation.Genesis;
+import dev.stator.storage.join.IdentityFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -172,7 +173,7 @@ class OperatorSlipsTest {
         Files.createDirectory(copy);
         Files.copy(root.resolve(name).resolve("identity"), copy.resolve("identity"));
         try (DataDirectory locked = DataDirectory.lock(copy)) {
-            return locked.identity().orElseThrow().level();
+            return locked.identityFiles().identity().orElseThrow().level();
         }
     }
 
@@ -401,7 +402,7 @@ class OperatorSlipsTest {
             Files.copy(own.resolve(file), foreign.resolve(file));
         }
         try (Disk disk = FileDisk.open(foreign)) {
-            DurableFile file = new DurableFile(disk, DataDirectory.GENESIS_FILE);
+            DurableFile file = new DurableFile(disk, IdentityFiles.GENESIS_FILE);
             Genesis genesis = Genesis.decode(file.read().orElseThrow());
             file.replace(new Genesis(new UUID(1, 1), genesis.members(), 1).encode());
         }

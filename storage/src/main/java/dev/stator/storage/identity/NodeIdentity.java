@@ -1,6 +1,7 @@
 package dev.stator.storage.identity;
 
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.NodeId;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
@@ -76,6 +77,10 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
     public static Optional<NodeIdentity> read(Disk dataDirectory) throws IOException {
         Optional<byte[]> content = new DurableFile(dataDirectory, FILE_NAME).read();
         return content.isPresent() ? Optional.of(decode(content.get())) : Optional.empty();
+    }
+
+    public NodeId nodeId() {
+        return new NodeId(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
     /** Records durably that the log and the store of this node exist. */

@@ -64,6 +64,7 @@ public enum Activity {
             "dev.stator.core.availability.",
             "dev.stator.core.alarms.",
             "dev.stator.server.join.",
+            "dev.stator.storage.join.",
             "dev.stator.server.embedded.",
             "dev.stator.server.process.",
             "dev.stator.core.agenda."),

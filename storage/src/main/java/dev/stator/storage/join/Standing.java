@@ -1,6 +1,6 @@
-package dev.stator.server.join;
+package dev.stator.storage.join;
 
-import dev.stator.server.launch.StartException;
+import dev.stator.storage.join.EntryPort.Next;
 import java.io.IOException;
 
 /** The result of a start check that has not refused the node: how the cluster regards it. */
@@ -16,9 +16,7 @@ enum Standing {
 
     /** Determines the standing. A start repeats the check while it waits for other nodes. */
     interface Check {
-        /**
-         * @throws StartException if the node must not start
-         */
-        Standing run() throws StartException, IOException, InterruptedException;
+        /** Throws a {@link StartRefusedException}, now or later, if the node must not start. */
+        void run(Next<Standing> then) throws IOException;
     }
 }

@@ -1,4 +1,4 @@
-package dev.stator.server.formation;
+package dev.stator.storage.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

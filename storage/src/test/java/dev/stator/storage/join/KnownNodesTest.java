@@ -1,13 +1,13 @@
-package dev.stator.server.join;
+package dev.stator.storage.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
-import dev.stator.server.formation.Genesis;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.MemoryDisk;
+import dev.stator.storage.formation.Genesis;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

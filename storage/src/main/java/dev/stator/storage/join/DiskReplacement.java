@@ -1,24 +1,17 @@
-package dev.stator.server.join;
+package dev.stator.storage.join;
 
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.server.config.Endpoint;
-import dev.stator.server.config.NodeConfig;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.formation.DiskQuestion;
-import dev.stator.server.formation.DiskQuestion.Tell;
-import dev.stator.server.formation.Hello;
-import dev.stator.server.formation.JoinMessage;
-import dev.stator.server.formation.JoinMessage.Welcome;
-import dev.stator.server.launch.StartException;
-import dev.stator.server.launch.StartFailure;
-import dev.stator.server.rpc.HelloSender;
-import dev.stator.server.rpc.RpcServer;
+import dev.stator.storage.formation.DiskQuestion;
+import dev.stator.storage.formation.DiskQuestion.Tell;
+import dev.stator.storage.formation.Hello;
+import dev.stator.storage.formation.JoinMessage;
+import dev.stator.storage.formation.JoinMessage.Welcome;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.EntryPort.Next;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacement.class);
-    private static final long ASK_EVERY_MILLIS = 200;
+    private static final long ASK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LIST_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -57,16 +46,14 @@ final class DiskReplacement {
      */
     private static final int ROUNDS_OF_GRACE = 10;
 
-    private static final int ANSWERS_MAX = 256;
-
     /** The run history of a member that no node has heard from. */
     private static final RunHistory UNHEARD = new RunHistory(1, List.of(0L));
 
-    private final NodeConfig config;
-    private final DataDirectory directory;
-    private final HelloSender sender;
+    private final EntryConfig config;
+    private final IdentityFiles directory;
+    private final EntryPort port;
+    private final Inbox inbox;
     private final Standing.Check check;
-    private final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>(ANSWERS_MAX);
     private final SortedMap<String, Tell> told = new TreeMap<>();
     private final Set<String> unformed = new TreeSet<>();
 
@@ -77,10 +64,11 @@ final class DiskReplacement {
      * The addresses of the other nodes by name. They come from the configuration until the control
      * plane answers.
      */
-    private final SortedMap<String, List<Endpoint>> others = new TreeMap<>();
+    private final SortedMap<String, List<String>> others = new TreeMap<>();
 
     private Optional<Welcome> welcome = Optional.empty();
-    private long listAskedAtNanos = System.nanoTime() - LIST_EVERY_NANOS;
+    private long listAskedAtNanos;
+    private long sayAtNanos;
     private Standing standing = Standing.UNKNOWN;
     private int round;
     private int welcomedInRound;
@@ -89,58 +77,80 @@ final class DiskReplacement {
     private int strangerInRound;
 
     DiskReplacement(
-            NodeConfig config, DataDirectory directory, HelloSender sender, Standing.Check check) {
+            EntryConfig config,
+            IdentityFiles directory,
+            EntryPort port,
+            Inbox inbox,
+            Standing.Check check) {
         this.config = config;
         this.directory = directory;
+        this.port = port;
+        this.inbox = inbox;
         this.check = check;
-        this.sender = sender;
-        config.nodes().forEach(node -> others.put(node.name(), List.of(node.rpc())));
-        others.remove(config.name());
+        this.sayAtNanos = port.nanos();
+        this.listAskedAtNanos = sayAtNanos - LIST_EVERY_NANOS;
+        config.others().forEach(node -> others.put(node.name(), List.of(node.rpc())));
     }
 
     /**
-     * Waits, without bound, until all others have answered, and prepares the directory.
+     * Continues once all others have answered and the directory is prepared.
      *
-     * @return the control plane's answer; empty if the node was no member, or if the feature level
-     *     allows no change of nodes
+     * @param then gets the control plane's answer; empty if the node was no member, or if the
+     *     feature level allows no change of nodes
      */
-    Optional<Welcome> run(RpcServer server)
-            throws StartException, IOException, InterruptedException {
-        server.onHello(answers::offer);
-        long sayAtNanos = System.nanoTime();
-        while (true) {
-            boolean isDue = System.nanoTime() - sayAtNanos >= 0;
-            if (isDue || isAnswered() || (standing == Standing.UNKNOWN && !told.isEmpty())) {
-                standing = check.run();
-            }
-            if (standing == Standing.LISTED || (!isAnswered() && isNew())) {
-                return Optional.empty();
-            }
-            if (isAnswered() && standing != Standing.UNKNOWN) {
-                break;
-            }
+    void run(Next<Optional<Welcome>> then) throws IOException {
+        inbox.clear();
+        beginRound(then);
+    }
+
+    private void beginRound(Next<Optional<Welcome>> then) throws IOException {
+        boolean isDue = port.nanos() - sayAtNanos >= 0;
+        if (isDue || isAnswered() || (standing == Standing.UNKNOWN && !told.isEmpty())) {
+            check.run(found -> {
+                standing = found;
+                endOrAsk(isDue, then);
+            });
+        } else {
+            endOrAsk(false, then);
+        }
+    }
+
+    private void endOrAsk(boolean tellsOperator, Next<Optional<Welcome>> then) throws IOException {
+        if (standing == Standing.LISTED || (!isAnswered() && isNew())) {
+            then.accept(Optional.empty());
+        } else if (isAnswered() && standing != Standing.UNKNOWN) {
+            prepare(List.copyOf(told.values()));
+            then.accept(welcome);
+        } else {
             List<String> missing = missing();
-            if (isDue) {
-                sayAtNanos =
-                        System.nanoTime() + (round == 0 ? SAY_EVERY_NANOS / 2 : SAY_EVERY_NANOS);
+            if (tellsOperator) {
+                sayAtNanos = port.nanos() + (round == 0 ? SAY_EVERY_NANOS / 2 : SAY_EVERY_NANOS);
                 sayWhatIsAwaited(missing);
             }
             ask(missing);
-            long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MILLIS);
-            for (long left = until - System.nanoTime();
-                    left > 0;
-                    left = until - System.nanoTime()) {
-                take(answers.poll(left, TimeUnit.NANOSECONDS));
-            }
+            takeAnswers(port.nanos() + ASK_EVERY_NANOS, then);
         }
-        prepare(List.copyOf(told.values()));
-        return welcome;
+    }
+
+    private void takeAnswers(long untilNanos, Next<Optional<Welcome>> then) throws IOException {
+        inbox.poll(
+                untilNanos - port.nanos(),
+                answer -> {
+                    if (answer.isPresent()) {
+                        take(answer.get());
+                    }
+                    if (answer.isPresent() && untilNanos - port.nanos() > 0) {
+                        takeAnswers(untilNanos, then);
+                    } else {
+                        beginRound(then);
+                    }
+                });
     }
 
     private void sayWhatIsAwaited(List<String> missing) {
         List<String> empty = missing.stream().filter(emptied::contains).toList();
         List<String> silent = missing.stream().filter(name -> !emptied.contains(name)).toList();
-        Path path = config.self().dataDir();
+        String path = config.directory();
         if (told.isEmpty()) {
             LOG.info("{} was empty: asking {} which replicas it had", path, missing);
         } else if (welcome.isEmpty() && !empty.isEmpty()) {
@@ -188,23 +198,19 @@ final class DiskReplacement {
         if (tell.level() >= FeatureLevel.NODES_JOIN
                 && standing != Standing.UNKNOWN
                 && strangerInRound == 0
-                && System.nanoTime() - listAskedAtNanos >= LIST_EVERY_NANOS) {
-            listAskedAtNanos = System.nanoTime();
+                && port.nanos() - listAskedAtNanos >= LIST_EVERY_NANOS) {
+            listAskedAtNanos = port.nanos();
             String rack = tell.level() >= FeatureLevel.PLACEMENT ? config.self().rack() : "";
             send(
                     tell.name(),
-                    new JoinMessage.Ask(ClusterJoin.self(config, tell.node()).inRack(rack))
-                            .encode());
+                    new JoinMessage.Ask(config.entryOf(tell.node()).inRack(rack)).encode());
         }
     }
 
     private void send(String name, byte[] question) {
-        List<Endpoint> addresses = others.getOrDefault(name, List.of());
+        List<String> addresses = others.getOrDefault(name, List.of());
         if (!addresses.isEmpty()) {
-            sender.send(
-                    name,
-                    addresses.get(ThreadLocalRandom.current().nextInt(addresses.size())).resolve(),
-                    question);
+            port.senderTo(name, addresses.get(port.nextInt(addresses.size()))).accept(question);
         }
     }
 
@@ -218,7 +224,7 @@ final class DiskReplacement {
 
     /** Returns whether the node was no member of a cluster. */
     private boolean isNew() {
-        return config.mayJoin()
+        return config.flags().join()
                 ? strangerInRound > 0 && round > strangerInRound + ROUNDS_OF_GRACE
                 : told.isEmpty() && unformed.containsAll(missing());
     }
@@ -230,8 +236,8 @@ final class DiskReplacement {
      */
     private String ownAddress() {
         boolean mayBeRead = welcome.isPresent() || standing == Standing.UNLISTED;
-        boolean tells = config.mayJoin() || (mayBeRead && round % 2 == 0);
-        return tells ? config.self().rpc().toString() : "";
+        boolean tells = config.flags().join() || (mayBeRead && round % 2 == 0);
+        return tells ? config.self().rpc() : "";
     }
 
     private List<String> missing() {
@@ -252,10 +258,7 @@ final class DiskReplacement {
                 && (!isDrained || round <= welcomedInRound + ROUNDS_OF_GRACE);
     }
 
-    private void take(byte @Nullable [] answer) throws StartException {
-        if (answer == null) {
-            return;
-        }
+    private void take(byte[] answer) throws StartRefusedException {
         try {
             DiskQuestion question = DiskQuestion.decode(answer).orElse(null);
             JoinMessage joining = JoinMessage.decode(answer).orElse(null);
@@ -292,30 +295,27 @@ final class DiskReplacement {
         if (welcome.isEmpty() || listed.nodes().version() > welcome.get().nodes().version()) {
             welcome = Optional.of(listed);
             welcomedInRound = round;
-            NodeAddresses addresses = new NodeAddresses(config);
             others.clear();
-            listed.nodes().nodes().forEach(node -> others.put(node.name(), addresses.of(node)));
+            listed.nodes()
+                    .nodes()
+                    .forEach(node -> others.put(node.name(), config.addressesOf(node)));
             others.remove(config.name());
         }
     }
 
-    private void prepare(List<Tell> all) throws StartException, IOException {
+    private void prepare(List<Tell> all) throws IOException {
         Tell first = all.getFirst();
         for (Tell each : all) {
             if (!each.node().equals(first.node())) {
-                throw new StartException(
-                        new StartFailure.NotInCluster(
-                                "nodes '%s' and '%s' belong to different clusters"
-                                        .formatted(first.name(), each.name())));
+                throw StartRefusedException.notInCluster(
+                        "nodes '%s' and '%s' belong to different clusters"
+                                .formatted(first.name(), each.name()));
             }
             if (each.level() < FeatureLevel.DISKS_REPLACED) {
-                throw new StartException(
-                        new StartFailure.Other(
-                                "rebuilding a replaced disk needs feature level %d, and node '%s' is at %d: finish the upgrade first"
-                                        .formatted(
-                                                FeatureLevel.DISKS_REPLACED,
-                                                each.name(),
-                                                each.level())));
+                throw new StartRefusedException(
+                        StartRefusedException.Kind.FEATURE_LEVEL,
+                        "rebuilding a replaced disk needs feature level %d, and node '%s' is at %d: finish the upgrade first"
+                                .formatted(FeatureLevel.DISKS_REPLACED, each.name(), each.level()));
             }
         }
         RunHistory lastRun =
@@ -327,6 +327,6 @@ final class DiskReplacement {
         directory.deleteIdentity();
         UUID node = new UUID(first.node().high(), first.node().low());
         Replacement.prepare(directory.disk(), node, lastRun, lastGroup);
-        LOG.warn("{} was empty: it is rebuilt from the other nodes", config.self().dataDir());
+        LOG.warn("{} was empty: it is rebuilt from the other nodes", config.directory());
     }
 }

@@ -1,12 +1,9 @@
-package dev.stator.server.join;
+package dev.stator.storage.join;
 
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
-import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeEntry;
-import dev.stator.server.config.Setting;
-import dev.stator.server.formation.Inquiry.Activity;
-import dev.stator.server.formation.Inquiry.InCluster;
+import dev.stator.storage.formation.Inquiry.Activity;
+import dev.stator.storage.formation.Inquiry.InCluster;
 import dev.stator.storage.identity.RunHistory;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +19,7 @@ import java.util.UUID;
  * @param isUnused whether the directory holds nothing that could be lost
  */
 record StartRules(
-        NodeConfig config,
+        EntryConfig config,
         Optional<NodeId> node,
         Optional<Membership> membership,
         boolean isUnused) {
@@ -59,7 +56,7 @@ record StartRules(
         if (membership.isPresent()) {
             return Optional.of(
                     "the node of %s was taken out of the cluster, and another one has the name '%s': start with an empty directory, another name and --join"
-                            .formatted(self().dataDir(), config.name()));
+                            .formatted(config.directory(), config.name()));
         }
         return runs ? namesake.map(this::runningNamesake) : stoppedNamesake(namesake.get());
     }
@@ -105,7 +102,7 @@ record StartRules(
         return node.isPresent() && answer.namesake().map(ClusterNode::node).equals(node);
     }
 
-    private NodeEntry self() {
+    private EntryConfig.Node self() {
         return config.self();
     }
 
@@ -121,7 +118,7 @@ record StartRules(
         return Optional.of(
                 "the data directory %s belongs to cluster %s, but node '%s' to cluster %s: correct the directory or the file. To enter that cluster, start with an empty directory and %s"
                         .formatted(
-                                self().dataDir(),
+                                config.directory(),
                                 membership.orElseThrow().cluster(),
                                 answers.getFirst().name(),
                                 answers.getFirst().cluster(),
@@ -132,7 +129,7 @@ record StartRules(
 
     private String secondProcess(ClusterNode original) {
         return "node '%s' is running%s, and %s is a copy of its data directory: delete the copy. A further node needs an empty directory, a name of its own and --join"
-                .formatted(config.name(), at(original), self().dataDir());
+                .formatted(config.name(), at(original), config.directory());
     }
 
     private String runningNamesake(ClusterNode namesake) {
@@ -145,33 +142,33 @@ record StartRules(
     }
 
     private Optional<String> stoppedNamesake(ClusterNode namesake) {
-        if (config.mayBeRefilled() && isUnused) {
+        if (config.flags().diskReplaced() && isUnused) {
             return namesake.zone().equals(self().zone())
                     ? Optional.empty()
                     : Optional.of(otherZone(namesake, self().zone()));
         }
-        if (config.mayJoin() && !namesake.roles().hostReplicas()) {
+        if (config.flags().join() && !namesake.roles().hostReplicas()) {
             return Optional.empty(); // The control plane gives such a name to a new directory.
         }
         return Optional.of(
                 "node '%s' is a member of the cluster, but %s is not its data directory: start it with its own directory. If that is lost, %s. A further node needs a name of its own and --join"
                         .formatted(
                                 config.name(),
-                                self().dataDir(),
+                                config.directory(),
                                 isUnused
                                         ? "add --disk-replaced"
                                         : "start with an empty directory and --disk-replaced"));
     }
 
     private Optional<String> unknownName(InCluster newest) {
-        if (!config.mayJoin()) {
+        if (!config.flags().join()) {
             return Optional.of(
                     membership.isPresent()
                             ? takenOut(config.name())
                             : "node '%s' belongs to a cluster that has no node '%s': correct the name, or add --join for a new node"
                                     .formatted(newest.name(), config.name()));
         }
-        if (newest.zones().contains(self().zone()) || config.settings().get(Setting.NEW_ZONE)) {
+        if (newest.zones().contains(self().zone()) || config.flags().newZone()) {
             return Optional.empty();
         }
         return Optional.of(

@@ -1,4 +1,4 @@
-package dev.stator.server.formation;
+package dev.stator.storage.formation;
 
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.model.codec.BinaryReader;

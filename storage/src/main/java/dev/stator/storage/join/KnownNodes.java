@@ -1,17 +1,13 @@
-package dev.stator.server.join;
+package dev.stator.storage.join;
 
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.replication.NodeId;
-import dev.stator.server.config.NodeConfig;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.formation.Genesis;
-import dev.stator.server.launch.StartException;
-import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
+import dev.stator.storage.formation.Genesis;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * data directory, so that the node finds the others after a restart. It is thread-safe.
  */
 public final class KnownNodes {
-    static final String FILE = DataDirectory.NODES_FILE;
-
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
 
     private final DurableFile file;
@@ -39,67 +33,61 @@ public final class KnownNodes {
 
     /** Reads the stored list. Without one, the list holds the founders. */
     public static KnownNodes open(Disk disk, Genesis genesis) throws IOException {
-        DurableFile file = new DurableFile(disk, FILE);
+        DurableFile file = new DurableFile(disk, IdentityFiles.NODES_FILE);
         return new KnownNodes(
                 file, file.read().map(NodeList::decode).orElse(new NodeList(0, genesis.nodes())));
     }
 
     /** Stores the first list of a node that has just joined. */
     static void begin(Disk disk, NodeList nodes) throws IOException {
-        new DurableFile(disk, FILE).replace(nodes.encode());
+        new DurableFile(disk, IdentityFiles.NODES_FILE).replace(nodes.encode());
     }
 
     /**
      * Refuses the start if the directory belongs to another or a removed node, or if the configured
      * zone or roles are not allowed for it.
      */
-    public void checkPlaceOf(NodeConfig config, NodeId self) throws StartException {
+    void checkPlaceOf(EntryConfig config, NodeId self) throws StartRefusedException {
         checkNameOf(config, self);
         Optional<ClusterNode> known = present.find(self);
         if (known.isEmpty()) {
-            throw new StartException(
-                    new StartFailure.NotInCluster(StartRules.takenOut(config.name())));
+            throw StartRefusedException.notInCluster(StartRules.takenOut(config.name()));
         }
         if (!known.get().zone().equals(config.self().zone())) {
-            throw new StartException(
-                    new StartFailure.NotInCluster(
-                            StartRules.otherZone(known.get(), config.self().zone())));
+            throw StartRefusedException.notInCluster(
+                    StartRules.otherZone(known.get(), config.self().zone()));
         }
         checkRolesOf(config, known.get());
     }
 
     /** Refuses the start if the cluster knows the directory's node under another name. */
-    void checkNameOf(NodeConfig config, NodeId self) throws StartException {
+    void checkNameOf(EntryConfig config, NodeId self) throws StartRefusedException {
         Optional<String> name = nameOf(self).filter(listed -> !listed.equals(config.name()));
         if (name.isPresent()) {
-            throw new StartException(
-                    new StartFailure.NotInCluster(
-                            "the data directory %s is that of node '%s', not of '%s': a node keeps its name, so correct the name or the directory"
-                                    .formatted(
-                                            config.self().dataDir(), name.get(), config.name())));
+            throw StartRefusedException.notInCluster(
+                    "the data directory %s is that of node '%s', not of '%s': a node keeps its name, so correct the name or the directory"
+                            .formatted(config.directory(), name.get(), config.name()));
         }
     }
 
-    private void checkRolesOf(NodeConfig config, ClusterNode known) throws StartException {
+    private void checkRolesOf(EntryConfig config, ClusterNode known) throws StartRefusedException {
         NodeRoles wanted = config.self().roles();
         if (known.roles().loseReplicasAs(wanted)) {
-            throw new StartException(
-                    new StartFailure.NotInCluster(
-                            "node '%s' may have replicas, which the role %s cannot keep: start it with the role %s, then 'stator admin drain %s' and 'stator admin remove %s', and start it with --join"
-                                    .formatted(
-                                            config.name(),
-                                            wanted,
-                                            known.roles(),
-                                            config.name(),
-                                            config.name())));
+            throw StartRefusedException.notInCluster(
+                    "node '%s' may have replicas, which the role %s cannot keep: start it with the role %s, then 'stator admin drain %s' and 'stator admin remove %s', and start it with --join"
+                            .formatted(
+                                    config.name(),
+                                    wanted,
+                                    known.roles(),
+                                    config.name(),
+                                    config.name()));
         }
         List<NodeRole> needed =
                 present.rolesOnlyOf(known).stream().filter(role -> !wanted.has(role)).toList();
         if (!needed.isEmpty()) {
-            throw new StartException(
-                    new StartFailure.NotInCluster(
-                            "node '%s' is the only one of the cluster with the role %s: start another one with it first"
-                                    .formatted(config.name(), new NodeRoles(needed))));
+            throw StartRefusedException.notInCluster(
+                    "node '%s' is the only one of the cluster with the role %s: start another one with it first"
+                            .formatted(config.name(), new NodeRoles(needed)));
         }
     }
 

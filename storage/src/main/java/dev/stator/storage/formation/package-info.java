@@ -1,5 +1,5 @@
 /** How nodes with empty directories become a cluster, once. */
 @NullMarked
-package dev.stator.server.formation;
+package dev.stator.storage.formation;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.stator.server.formation;
+package dev.stator.storage.formation;
 
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.replication.NodeId;
@@ -22,7 +22,8 @@ import java.util.UUID;
  * included, has told it that it belongs to none. It lists the identities of their directories at
  * that moment; a directory that was emptied since then has another identity and takes no genesis
  * that lists the old one. So no two nodes ever belong to different beginnings of one list, and a
- * node that lost its disk does not come back as if nothing had happened.
+ * node that lost its disk does not come back as if nothing had happened. That assumes that the
+ * first node's hellos have arrived or are lost before it starts on a new disk.
  *
  * <p>The cluster gets the smallest number of shards that any node offers. Each node offers no more
  * than it has heard. An earlier version offers one and reads no other offer, so it can read the
@@ -57,11 +58,19 @@ public final class FormationProtocol {
     private final int shards;
     private final UUID freshClusterId;
     private final Port port;
-    private final Map<String, Hello> heard = new LinkedHashMap<>();
-    private final Map<String, Long> heardAtTick = new LinkedHashMap<>();
+    private final Map<String, Heard> heard = new LinkedHashMap<>();
     private long ticks;
     private Optional<Genesis> genesis;
     private boolean writing;
+
+    /** What is kept of a node's last hello. The lists in it would grow with the cluster. */
+    private record Heard(
+            NodeId node,
+            NodeId receiver,
+            boolean isFormed,
+            NodeRoles roles,
+            int shards,
+            long tick) {}
 
     /**
      * What a node knows from its configuration.
@@ -108,8 +117,8 @@ public final class FormationProtocol {
     public void onTick() {
         ticks++;
         for (String other : names) {
-            Hello last = heard.get(other);
-            boolean settled = genesis.isPresent() && last != null && last.genesis().isPresent();
+            Heard last = heard.get(other);
+            boolean settled = genesis.isPresent() && last != null && last.isFormed();
             if (!other.equals(name) && !settled) {
                 port.send(other, hello(other, true));
             }
@@ -117,7 +126,7 @@ public final class FormationProtocol {
     }
 
     private Hello hello(String to, boolean answered) {
-        Hello last = heard.get(to);
+        Heard last = heard.get(to);
         NodeId receiver = last == null ? NOBODY : last.node();
         return new Hello(name, node, receiver, nodeList, genesis, answered, roles, shards());
     }
@@ -125,7 +134,7 @@ public final class FormationProtocol {
     private int shards() {
         return genesis.map(Genesis::shards)
                 .orElseGet(() ->
-                        heard.values().stream().mapToInt(Hello::shards).reduce(shards, Math::min));
+                        heard.values().stream().mapToInt(Heard::shards).reduce(shards, Math::min));
     }
 
     public void onHello(Hello hello) {
@@ -140,8 +149,15 @@ public final class FormationProtocol {
             }
             return;
         }
-        heard.put(hello.name(), hello);
-        heardAtTick.put(hello.name(), ticks);
+        heard.put(
+                hello.name(),
+                new Heard(
+                        hello.node(),
+                        hello.receiver(),
+                        hello.genesis().isPresent(),
+                        hello.roles(),
+                        hello.shards(),
+                        ticks));
         if (hello.answered()) {
             port.send(hello.name(), hello(hello.name(), false));
         }
@@ -178,7 +194,7 @@ public final class FormationProtocol {
     }
 
     private boolean areAllFresh() {
-        return heardAtTick.values().stream().allMatch(tick -> ticks - tick <= FRESH_TICKS);
+        return heard.values().stream().allMatch(last -> ticks - last.tick() <= FRESH_TICKS);
     }
 
     private Map<String, NodeRoles> rolesOfAll() {
@@ -191,11 +207,11 @@ public final class FormationProtocol {
     private void makeGenesis() {
         List<Genesis.Founder> members = new ArrayList<>();
         for (String member : names) {
-            Hello hello = heard.get(member);
+            Heard hello = heard.get(member);
             // A hello that names another identity was meant for a directory that is no more: it
             // says nothing of now.
             boolean late = hello != null && !hello.receiver().equals(node);
-            if (late || (hello != null && hello.genesis().isPresent())) {
+            if (late || (hello != null && hello.isFormed())) {
                 return;
             }
             members.add(
