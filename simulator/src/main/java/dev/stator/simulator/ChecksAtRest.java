@@ -3,7 +3,6 @@ package dev.stator.simulator;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.simulator.check.AtRestChecker;
 import dev.stator.simulator.check.Checkers;
@@ -179,7 +178,7 @@ final class ChecksAtRest {
         simulation.happened(RareEvent.DISK_REPLACED_IN_TURN);
         node.crash(SimulatedNode.Crash.POWER);
         node.wipe();
-        Invariants.check(node.replaceDisk(), "all other nodes run");
+        node.replaceDisk();
         node.start();
         awaitBesideMoves(
                 () -> node.isRunning() && isHealthy() && hasAllItsReplicas(node),

@@ -10,6 +10,7 @@ import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.fault.FormationFaults;
 import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.feature.FeatureFlags;
 import dev.stator.simulator.feature.Pairs;
@@ -136,8 +137,16 @@ public final class SimulationRun {
     /** Returns whether the clients have begun. */
     private boolean start() {
         simulation.note("start of " + cluster.nodes().size() + " nodes");
+        if (mixture.has(Feature.FORMATION) && mixture.large.isEmpty()) {
+            new FormationFaults(cluster, mixture.options.faults())
+                    .form()
+                    .ifPresent(broken -> checkers.violations().add("progress", broken));
+        }
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(START_NANOS);
+        if (simulation.stopped()) {
+            return false;
+        }
         mixture.addTables();
         simulation.runUntil(workload::tablesReady, CREATION_NANOS_MAX);
         if (!workload.tablesReady()) {

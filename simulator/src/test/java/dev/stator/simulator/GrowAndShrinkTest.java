@@ -59,10 +59,7 @@ class GrowAndShrinkTest {
         }
 
         void join(SimulatedNode node) {
-            assertThat(administer(new AdminRequest.AddNode(node.place())))
-                    .isInstanceOfSatisfying(
-                            AdminResponse.NodeAdded.class,
-                            added -> cluster.join(node, added.nodes()));
+            cluster.join(node);
             writeUntil(node.name() + " has started", node::isRunning);
         }
     }

@@ -38,7 +38,7 @@ class HealingTest {
         void replaceDisk(SimulatedNode node) {
             node.crash(SimulatedNode.Crash.POWER);
             node.wipe();
-            assertThat(node.replaceDisk()).isTrue();
+            node.replaceDisk();
             node.start();
             await("the disk is filled", () -> node.isRunning() && isWholeWithout(List.of()));
         }

@@ -32,8 +32,8 @@ abstract class OperatedCluster extends CalmCluster {
     }
 
     void join(SimulatedNode node) {
-        AdminRequest request = new AdminRequest.AddNode(node.place());
-        cluster.join(node, administer(request, AdminResponse.NodeAdded.class).nodes());
+        cluster.join(node);
+        await(node.name() + " has joined", node::isUp);
     }
 
     SimulatedNode any() {

@@ -102,8 +102,9 @@ class PlantedBugTest {
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
      * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
      * BacklogCatchUpTest}, those of time to live by {@link ExpiringItemsTest}, that of indexes by
-     * {@code LaggingIndexTest}, those of the archive by {@link ArchivedHistoryTest} and {@link
-     * RecoveryHistoryTest}, those of global tables by {@code GlobalHistoryTest}.
+     * {@code LaggingIndexTest}, those of starting nodes by {@link EntryTest}, those of the archive
+     * by {@link ArchivedHistoryTest} and {@link RecoveryHistoryTest}, those of global tables by
+     * {@code GlobalHistoryTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -125,6 +126,8 @@ class PlantedBugTest {
                 "HIDE_LOST_BACKUPS",
                 "HIDE_LOST_WINDOWS",
                 "SKIP_SWEEP",
+                "HIDE_GENESIS_FROM_STRANGERS",
+                "TELL_NO_GROUPS",
                 "PASS_THE_FENCE",
                 "PURGE_EARLY",
                 "DROP_UNCHANGED_WRITES",

@@ -129,8 +129,12 @@ class SecondFaultTest {
                 case NEW_DISK -> {
                     node.crash(SimulatedNode.Crash.POWER);
                     node.wipe();
-                    assertThat(node.replaceDisk()).isTrue();
+                    node.replaceDisk();
                     emptied.add(node);
+                    // The second fault comes when the directory is prepared, which needs all nodes.
+                    node.start();
+                    await("the directory is prepared", node::isUp);
+                    node.crash(SimulatedNode.Crash.PROCESS);
                     simulation.after(dice.nextLong(6 * SECOND), node::start);
                 }
                 case JOIN -> join(latecomerIn(zone(node)));

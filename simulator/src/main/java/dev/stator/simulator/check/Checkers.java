@@ -333,6 +333,11 @@ public final class Checkers implements ClusterObserver {
         violations.add("invariants", "node " + node.name() + " cannot start: " + describe(cause));
     }
 
+    @Override
+    public void brokeMembership(SimulatedNode node, String what) {
+        violations.add("membership", what);
+    }
+
     /** Returns a failure with the top of its stack. */
     public static String describe(Throwable cause) {
         StringBuilder text = new StringBuilder(cause.toString());

@@ -51,6 +51,15 @@ public final class ProgressChecker {
 
     /** The time for recovery is over. */
     public void checkServed(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
+        for (SimulatedNode node : cluster.nodes()) {
+            if (node.isEntering() && node.upNanos() >= RECOVERY_NANOS) {
+                violations.add(
+                        NAME,
+                        "every start must end once faults have stopped, but "
+                                + node.name()
+                                + " still waits to enter the cluster");
+            }
+        }
         for (ReplicaDescriptor group : unserved(cluster, groups)) {
             violations.add(NAME, "nobody serves group " + group.group() + members(cluster, group));
         }

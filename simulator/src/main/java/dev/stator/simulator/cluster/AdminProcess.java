@@ -178,7 +178,7 @@ final class AdminProcess {
         /** By another thread of the node, and so after a while. */
         @Override
         public void nodesKnown(NodeList nodes) {
-            process.after(0, () -> process.node().know(nodes));
+            process.after(0, () -> process.node().entrance().take(nodes));
         }
     }
 

@@ -48,6 +48,11 @@ public interface ClusterObserver {
     /** The node's code has failed: a violated invariant, or any other exception. */
     void failed(SimulatedNode node, Throwable cause);
 
+    /** The node has entered the cluster, or was refused, against a promise. */
+    default void brokeMembership(SimulatedNode node, String what) {
+        failed(node, new IllegalStateException(what));
+    }
+
     /** The node cannot start from what is on its disk. */
     void cannotStart(SimulatedNode node, Throwable cause);
 }

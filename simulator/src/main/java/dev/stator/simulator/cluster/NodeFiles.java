@@ -9,6 +9,7 @@ import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.IdentityFiles;
 import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalOptions;
 import dev.stator.storage.wal.WalVisitor;
@@ -16,10 +17,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
-import java.util.UUID;
 import java.util.function.Consumer;
 
-/** What a node keeps in its data directory, opened in the order in which the server does it. */
+/** The logs in the data directory of a node that has entered its cluster. Their files are small. */
 final class NodeFiles {
     private static final String WAL_DIRECTORY = "wal";
 
@@ -44,18 +44,13 @@ final class NodeFiles {
     private final PeerRuns peerRuns;
 
     /**
-     * @param member the identity that belongs to the cluster
-     * @param fresh the one to mint where the directory is empty
-     * @param runName of the run that begins
-     * @throws WrongIdentityException where the directory is not, or no more, that member's
+     * @param level the feature level in force, which decides whether the next start is checked
      */
-    NodeFiles(SimulatedDisk machineDisk, UUID member, UUID fresh, long runName) throws IOException {
-        disk = machineDisk.open();
-        identity = NodeIdentity.openOrMint(disk, fresh);
-        if (!identity.id().equals(member)) {
-            throw new WrongIdentityException();
-        }
-        runs = RunHistory.begin(disk, identity.initialized(), runName);
+    NodeFiles(Disk directory, IdentityFiles.Run run, int level) throws IOException {
+        disk = directory;
+        identity =
+                run.identity().level() < level ? run.identity().raise(disk, level) : run.identity();
+        runs = run.runs();
         peerRuns = PeerRuns.open(disk);
     }
 

@@ -11,6 +11,8 @@ import dev.stator.core.operations.context.Peers;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -29,7 +31,9 @@ import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
+import dev.stator.storage.formation.Inquiry.Activity;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.MemberPort;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalVisitor;
@@ -55,6 +59,9 @@ import java.util.function.Consumer;
 final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     /** What comes within this time goes into the same batch as what waited. */
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
+
+    /** How long the server watches an open connection before it calls it silent. */
+    private static final long SILENCE_WATCH_NANOS = 1_600_000_000;
 
     private final SimulatedNode node;
     private final NodeFiles files;
@@ -82,6 +89,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final List<TriggerProcess> triggers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
+    private long lastLoggedGroup = GroupId.SYSTEM.value();
     private boolean alive = true;
     private boolean started;
     private boolean paused;
@@ -202,9 +210,47 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                 && triggers.stream().allMatch(TriggerProcess::hasStopped);
     }
 
-    /** Of another node, as far as this one has heard of it. */
-    Optional<RunHistory> lastRunOf(UUID node) {
-        return files.peerRuns().latest(node);
+    /** Returns what this process knows and does for nodes that start. */
+    MemberPort member() {
+        return new Member();
+    }
+
+    private final class Member implements MemberPort {
+        @Override
+        public Optional<RunHistory> lastRunOf(NodeId other) {
+            return files.peerRuns().latest(new UUID(other.high(), other.low()));
+        }
+
+        @Override
+        public OptionalLong lastGroup() {
+            if (!started) {
+                return OptionalLong.empty();
+            }
+            long hosted =
+                    status().stream().mapToLong(replica -> replica.group().value()).max().orElse(0);
+            return OptionalLong.of(Math.max(hosted, Math.max(lastLoggedGroup, memDs.lastGroup())));
+        }
+
+        @Override
+        public int featureLevel() {
+            return node.cluster().versions().inForceAt(node);
+        }
+
+        @Override
+        public void observe(NodeId other, Consumer<Activity> then) {
+            if (node.cluster().isSilent(other, node.id())) {
+                after(SILENCE_WATCH_NANOS, () -> then.accept(Activity.SILENT));
+            } else {
+                then.accept(Activity.DISCONNECTED); // No machine runs two processes.
+            }
+        }
+
+        @Override
+        public void administer(AdminRequest request, Consumer<AdminResponse> then) {
+            if (started) {
+                router.administer(request, then);
+            }
+        }
     }
 
     TableNews tableNews() {
@@ -215,6 +261,9 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {
             GroupId group = new GroupId(groupId);
+            if (!ReplicaRecord.Ended.isKey(group)) {
+                lastLoggedGroup = Math.max(lastLoggedGroup, groupId);
+            }
             (ReplicaRecord.Ended.isKey(group) ? shards : List.of(shardOf(group)))
                     .forEach(shard -> shard.recover(group, payload));
         }
@@ -395,11 +444,6 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
     // ---- Messages
 
-    /** The runs of the node, this one included. */
-    RunHistory history() {
-        return files.runs();
-    }
-
     /**
      * Whether messages of that run are taken. The latest run of each peer is noted, durably, before
      * any is; one that knows nothing of it is refused.
@@ -407,6 +451,9 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private boolean admits(NodeId peer, RunHistory runs) {
         if (peer.equals(node.id()) || admitted.contains(runs)) {
             return true;
+        }
+        if (!node.cluster().node(peer).id().equals(peer)) {
+            return false; // The message has outlived the identity of its machine.
         }
         try {
             UUID uuid = new UUID(peer.high(), peer.low());

@@ -24,18 +24,25 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.entry.Entrance;
+import dev.stator.simulator.entry.Entries;
+import dev.stator.simulator.entry.HelloNetwork;
+import dev.stator.simulator.entry.MembershipChecker;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.formation.Genesis;
 import dev.stator.storage.identity.RunHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +56,9 @@ public final class SimulatedCluster {
 
     private static final long CONNECTION_GONE_NANOS = 2_000_000_000L;
 
+    /** A connection on which nothing arrives is closed after this time. */
+    private static final long SILENCE_NANOS_MAX = 5_000_000_000L;
+
     private static final int SYSTEM_MEMBERS = 3;
 
     /** More machines than that share them. */
@@ -59,7 +69,6 @@ public final class SimulatedCluster {
 
     private static final long SYSTEM_TABLE = 0;
     private static final int FIRST_NAME = 0xA;
-    private static final int NAME_SHIFT = 48;
     private static final int LETTERS = 26;
 
     /**
@@ -109,7 +118,8 @@ public final class SimulatedCluster {
     private final ShardFocus.Leaders leaders = new ShardFocus.Leaders();
     private final Versions versions = new Versions(this);
     private final MessageWatch watch;
-    private final NodeList founders;
+    private final Entries entries;
+    private NodeList founders;
     private RegionSetting region = RegionSetting.ALONE;
     private Throttling throttling = Throttling.OFF;
     private int leadersLevel = FeatureLevel.HIGHEST;
@@ -118,13 +128,20 @@ public final class SimulatedCluster {
     private boolean atEase;
 
     private Consumer<SimulatedNode> onSplit = _ -> {};
+    private Consumer<SimulatedNode> onEntry = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
 
     /** Machines that do not belong to the cluster at present. */
     private final SequencedMap<NodeId, SimulatedNode> apart = new TreeMap<>();
 
-    /** All machines. Never iterated. */
+    /** All machines, by every identity that they have had. Never iterated. */
     private final Map<NodeId, SimulatedNode> machines = new HashMap<>();
+
+    /** Never iterated. */
+    private final Map<String, SimulatedNode> named = new HashMap<>();
+
+    /** For each node, those that could not notice the end of its last process. Never iterated. */
+    private final Map<NodeId, List<NodeId>> unaware = new HashMap<>();
 
     private List<SimulatedNode> listed;
 
@@ -143,24 +160,32 @@ public final class SimulatedCluster {
         this.random = simulation.split();
         this.watch = new MessageWatch(simulation);
         this.network = new SimulatedNetwork(simulation, setup, new Delivery());
-        List<UUID> uuids = new ArrayList<>();
+        this.entries =
+                new Entries(
+                        simulation,
+                        new HelloNetwork(simulation, new Links()),
+                        new MembershipChecker(this::servedGroupsOf),
+                        setup.shards(),
+                        setup.bug());
         List<ClusterNode> places = new ArrayList<>();
         List<NodeRoles> roles = roles(setup);
         int zones = setup.isLarge() ? ZONES_OF_LARGE : ZONES;
         for (int i = 0; i < roles.size(); i++) {
-            // The first bits are the node's name, so that ballots can be read.
-            long high = ((long) (FIRST_NAME + i) << NAME_SHIFT) | (random.nextLong() >>> 16);
             NodeId id =
-                    identities.isEmpty() ? new NodeId(high, random.nextLong()) : identities.get(i);
-            uuids.add(new UUID(id.high(), id.low()));
+                    identities.isEmpty()
+                            ? Entrance.renew(
+                                    new NodeId((long) (FIRST_NAME + i) << Entrance.NAME_SHIFT, 0),
+                                    random)
+                            : identities.get(i);
             places.add(new ClusterNode(id, letter(i % zones), letter(i), "", false, roles.get(i)));
         }
         int first = places.size() - setup.latecomers();
         this.founders = new NodeList(0, places.subList(0, first));
         for (int i = 0; i < places.size(); i++) {
             ClusterNode place = places.get(i);
-            SimulatedNode machine = new SimulatedNode(this, place, uuids.get(i));
+            SimulatedNode machine = new SimulatedNode(this, place);
             machines.put(place.node(), machine);
+            named.put(place.name(), machine);
             (i < first ? nodes : apart).put(place.node(), machine);
         }
         this.listed = List.copyOf(nodes.sequencedValues());
@@ -293,24 +318,82 @@ public final class SimulatedCluster {
         return List.copyOf(apart.sequencedValues());
     }
 
-    /** The machine's node was added to the cluster: it starts as one of these. */
-    public void join(SimulatedNode node, NodeList known) {
+    /** Starts a machine with {@code --join}. It counts as a node unless the cluster refuses it. */
+    public void join(SimulatedNode node) {
         if (apart.remove(node.id()) != null) {
             nodes.put(node.id(), node);
             listed = List.copyOf(nodes.sequencedValues());
-            simulation.happened(RareEvent.NODE_JOINED);
+            simulation.note(node.name() + " is started to join the cluster");
             versions.install(node);
-            node.know(known);
+            configureToJoin(node);
             node.start();
         }
     }
 
-    /** The machine's node has heard that it is taken out of the cluster. */
+    void configureToJoin(SimulatedNode node) {
+        node.entrance()
+                .join(
+                        listed.stream().map(SimulatedNode::place).toList(),
+                        versions.isInForce(FeatureLevel.NODES_JOIN));
+    }
+
+    Entries entries() {
+        return entries;
+    }
+
+    /** Whom to tell of each start that has to join, or to replace a disk. */
+    public void onEntry(Consumer<SimulatedNode> listener) {
+        onEntry = listener;
+    }
+
+    void enters(SimulatedNode node) {
+        onEntry.accept(node);
+    }
+
+    void register(NodeId identity, SimulatedNode machine) {
+        machines.put(identity, machine);
+    }
+
+    /** A node has entered the cluster, under its machine's former identity or a new one. */
+    void entered(SimulatedNode node, NodeId former, Genesis genesis) {
+        founders = new NodeList(0, genesis.nodes());
+        nodes.remove(former);
+        nodes.put(node.id(), node);
+    }
+
+    private SortedSet<GroupId> servedGroupsOf(NodeId member) {
+        SortedSet<GroupId> groups = new TreeSet<>();
+        listed.stream()
+                .flatMap(node -> node.replicas().stream())
+                .filter(leader ->
+                        leader.serves()
+                                && leader.configuration().all().stream()
+                                        .anyMatch(each -> each.node().equals(member)))
+                .forEach(leader -> groups.add(leader.group()));
+        return groups;
+    }
+
+    private final class Links implements HelloNetwork.Links {
+        @Override
+        public boolean reaches(String from, String to) {
+            return network.reaches(idOf(from), idOf(to));
+        }
+
+        @Override
+        public void carry(String from, String to, Runnable arrival) {
+            network.carry(idOf(from), idOf(to), arrival);
+        }
+
+        private NodeId idOf(String name) {
+            return Objects.requireNonNull(named.get(name), name).id();
+        }
+    }
+
+    /** The machine's node has heard that it is not in the cluster. */
     void leave(SimulatedNode node) {
         if (nodes.remove(node.id()) != null) {
             apart.put(node.id(), node);
             listed = List.copyOf(nodes.sequencedValues());
-            simulation.happened(RareEvent.NODE_REMOVED);
             simulation.note(node.name() + " is no node of the cluster any more");
             node.crash(SimulatedNode.Crash.PROCESS);
         }
@@ -535,12 +618,21 @@ public final class SimulatedCluster {
 
     /** The machine's process has ended: the others notice it, where the network lets them. */
     void connectionsLost(NodeId ended) {
+        unaware.put(
+                ended, nodeIds().stream().filter(other -> !network.reaches(ended, other)).toList());
         for (SimulatedNode other : nodes.sequencedValues()) {
             if (!other.id().equals(ended)) {
                 Address router = new Address(other.id(), Address.Role.ROUTER, 0);
                 network.notice(router, ended, () -> other.disconnected(ended));
             }
         }
+    }
+
+    /** Returns whether a node still has an open connection from a process that has ended. */
+    boolean isSilent(NodeId ended, NodeId to) {
+        return !node(ended).isUp()
+                && !node(ended).isDownFor(SILENCE_NANOS_MAX)
+                && unaware.getOrDefault(ended, List.of()).contains(to);
     }
 
     /** Sets the throttling of every node that has not been told of a setting by auto-admin. */

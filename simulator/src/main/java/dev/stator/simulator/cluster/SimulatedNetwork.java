@@ -307,6 +307,24 @@ public final class SimulatedNetwork {
         return bug == PlantedBug.REPEAT_CALLS || !call;
     }
 
+    /** Carries a message that has a connection of its own, such as a hello. */
+    void carry(NodeId from, NodeId to, Runnable arrival) {
+        if (!reaches(from, to) || random.nextDouble() < conditions.lossRate()) {
+            lose();
+            return;
+        }
+        int copies = random.nextDouble() < conditions.repeatRate() ? 2 : 1;
+        for (int i = 0; i < copies; i++) {
+            simulation.after(
+                    conditions.latency().draw(random),
+                    () -> {
+                        if (reaches(from, to)) {
+                            arrival.run();
+                        }
+                    });
+        }
+    }
+
     /** Something a transport notices about a connection, after the time that it takes to. */
     void notice(Address of, NodeId about, Runnable notice) {
         if (reaches(about, of.node())) {

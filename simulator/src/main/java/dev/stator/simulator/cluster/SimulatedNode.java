@@ -12,6 +12,7 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -25,26 +26,27 @@ import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
+import dev.stator.simulator.entry.Entrance;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.SimulatedDisk;
-import dev.stator.storage.identity.Replacement;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.RunHistory;
+import dev.stator.storage.join.ClusterEntry.Entered;
+import dev.stator.storage.join.IdentityFiles;
+import dev.stator.storage.join.MemberPort;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.StoreView;
 import dev.stator.storage.wal.CorruptWalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,16 +77,16 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private static final long LAST_ANSWERS_NANOS = 100 * NANOS_PER_MILLI;
 
     private final SimulatedCluster cluster;
-    private final ClusterNode place;
-    private final UUID uuid;
     private final SplittableRandom random;
     private final SimulatedDisk disk = new SimulatedDisk();
     private final ChangeFileDamage changeFiles = new ChangeFileDamage(this, disk);
     private final NodeClock clock;
     private final WallClock wallClock;
     private final ForgottenGroups forgotten = new ForgottenGroups();
+    private final Entrance entrance;
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
+    private ClusterNode place;
 
     private long downSinceNanos;
     private long diskFullUntilNanos;
@@ -106,15 +108,15 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** What the disk durably held at one moment. */
     private record Copy(SimulatedDisk.Image image, MemoryPartitionStore store, long incarnation) {}
 
-    SimulatedNode(SimulatedCluster cluster, ClusterNode place, UUID uuid) {
+    SimulatedNode(SimulatedCluster cluster, ClusterNode place) {
         this.cluster = cluster;
         this.place = place;
-        this.uuid = uuid;
         this.known = cluster.founders();
         this.random = cluster.simulation().split();
         this.conditions = cluster.setup().usual().machines();
         this.clock = new NodeClock(cluster.simulation(), random.nextLong() >> 8);
         this.wallClock = new WallClock(cluster.simulation());
+        this.entrance = new Entrance(new Starts(), cluster.entries(), disk, known.nodes());
     }
 
     public NodeId id() {
@@ -127,7 +129,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** Whether it is one of the first members of the system group. */
-    boolean beganSystemGroup() {
+    public boolean beganSystemGroup() {
         return cluster.systemReplica().members().stream()
                 .anyMatch(member -> member.node().equals(id()));
     }
@@ -142,13 +144,15 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return known;
     }
 
-    /** The cluster has, or had, these nodes. */
-    void know(NodeList nodes) {
-        if (nodes.version() <= known.version()) {
-            return;
-        }
+    public Entrance entrance() {
+        return entrance;
+    }
+
+    private void follow(NodeList nodes) {
         known = nodes;
+        cluster.entries().membership().known(nodes);
         if (nodes.find(id()).isEmpty()) {
+            simulation().happened(RareEvent.NODE_REMOVED);
             cluster.leave(this);
         } else if (process != null) {
             process.know(nodes);
@@ -218,6 +222,11 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     public boolean isUp() {
         return process != null;
+    }
+
+    /** Whether a process has started, and has yet to pass its check and enter the cluster. */
+    public boolean isEntering() {
+        return entrance.hasProcess() && process == null;
     }
 
     /** Whether clients can be served: up, started, and not paused. */
@@ -311,8 +320,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return process == null ? 0 : process.openViews();
     }
 
-    /** How long its process runs already. */
-    long upNanos() {
+    /** How long its process has been entering, or has run since it entered. */
+    public long upNanos() {
         return simulation().nowNanos() - startedAtNanos;
     }
 
@@ -341,25 +350,101 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Starts the process; it takes part after a while. */
     public void start() {
-        if (process != null || lost || !cluster.has(this)) {
+        if (entrance.hasProcess() || lost || !cluster.has(this)) {
             return;
         }
         starts++;
-        try {
-            NodeProcess opened = new NodeProcess(this, openFiles(), store);
+        startedAtNanos = simulation().nowNanos();
+        entrance.start();
+        if (isEntering() && entrance.hasFlags()) {
+            cluster.enters(this);
+        }
+    }
+
+    private final class Starts implements Entrance.Machine {
+        @Override
+        public ClusterNode place() {
+            return place;
+        }
+
+        @Override
+        public NodeClock clock() {
+            return clock;
+        }
+
+        @Override
+        public boolean damaged() {
+            return damaged;
+        }
+
+        @Override
+        public void run(Runnable action) {
+            if (process == null) {
+                action.run();
+            } else {
+                process.run(action);
+            }
+        }
+
+        @Override
+        public boolean answersInquiries() {
+            return cluster.versions().offeredBy(SimulatedNode.this) >= FeatureLevel.START_INQUIRY;
+        }
+
+        @Override
+        public void begins(NodeId identity) {
+            cluster.register(identity, SimulatedNode.this);
+        }
+
+        @Override
+        public MemberPort startRoles(Disk directory, IdentityFiles.Run run, Entered entered)
+                throws IOException {
+            adopt(run.identity().nodeId(), entered);
+            int level = cluster.versions().inForceAt(SimulatedNode.this);
+            NodeProcess opened =
+                    new NodeProcess(
+                            SimulatedNode.this, new NodeFiles(directory, run, level), store);
             process = opened;
-            runs = opened.history();
+            runs = run.runs();
             startedAtNanos = simulation().nowNanos();
             opened.after(START.draw(random), opened::start);
-        } catch (WrongIdentityException e) {
-            disk.killProcess();
-            refuse(RareEvent.WIPED_NODE_REFUSED, e);
-        } catch (CorruptWalException | DamagedFileException e) {
-            disk.killProcess();
-            refuse(RareEvent.LOG_REFUSED, e);
-        } catch (IOException | RuntimeException e) {
-            disk.killProcess();
-            cluster.observer().cannotStart(this, e);
+            return opened.member();
+        }
+
+        @Override
+        public void crash() {
+            SimulatedNode.this.crash(random.nextBoolean() ? Crash.POWER : Crash.PROCESS);
+        }
+
+        @Override
+        public void failed(Exception cause) {
+            if (process != null) {
+                cluster.observer().failed(SimulatedNode.this, cause);
+                return;
+            }
+            exit();
+            switch (cause) {
+                case OlderCopyException _ -> refuse(RareEvent.RESTORED_NODE_REFUSED, cause);
+                case CorruptWalException _, DamagedFileException _ ->
+                        refuse(RareEvent.LOG_REFUSED, cause);
+                default -> cluster.observer().cannotStart(SimulatedNode.this, cause);
+            }
+        }
+
+        @Override
+        public void refused(boolean isMember) {
+            exit();
+            if (isMember) {
+                lost = true;
+                simulation().happened(RareEvent.WIPED_NODE_REFUSED);
+            } else {
+                cluster.leave(SimulatedNode.this);
+            }
+        }
+
+        @Override
+        public void brokeMembership(String what) {
+            cluster.observer().brokeMembership(SimulatedNode.this, what);
         }
     }
 
@@ -367,13 +452,22 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return Optional.ofNullable(process).map(NodeProcess::clocks);
     }
 
-    private NodeFiles openFiles() throws IOException {
-        boolean takesOldName = starts == 1 || bug() == PlantedBug.WIPED_DISK_VOTES;
-        UUID fresh = new UUID(random.nextLong(), random.nextLong());
-        return new NodeFiles(disk, uuid, takesOldName ? uuid : fresh, random.nextLong());
+    /** Takes the identity with which the node has entered, which is new after a lost disk. */
+    private void adopt(NodeId identity, Entered entered) {
+        NodeId former = id();
+        place = new ClusterNode(identity, place.zone(), place.name(), "", false, place.roles());
+        copy = identity.equals(former) ? copy : null;
+        damaged &= !entrance.isEmptied();
+        cluster.entered(this, former, entered.genesis());
+        entered.nodes().follow(this::follow);
     }
 
-    private void refuse(RareEvent event, IOException cause) {
+    private void exit() {
+        entrance.end();
+        disk.killProcess();
+    }
+
+    private void refuse(RareEvent event, Exception cause) {
         if (!damaged) {
             cluster.observer().cannotStart(this, cause);
             return;
@@ -407,16 +501,13 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     public void crash(Crash kind) {
         NodeProcess ended = process;
-        if (ended == null) {
+        if (!entrance.hasProcess()) {
             return;
         }
-        process = null;
-        downSinceNanos = simulation().nowNanos();
-        ended.end();
+        entrance.end();
         switch (kind) {
             case POWER -> {
                 simulation().happened(RareEvent.POWER_LOST);
-
                 disk.crash(random);
             }
             case PROCESS -> {
@@ -424,6 +515,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
                 disk.killProcess();
             }
         }
+        if (ended == null) {
+            simulation().happened(RareEvent.ENTRY_INTERRUPTED);
+            simulation().note("node " + name() + " crashes before it has entered");
+            return;
+        }
+        process = null;
+        downSinceNanos = simulation().nowNanos();
+        ended.end();
         int unflushed = store.unflushedWrites();
         int kept = random.nextInt(unflushed + 1);
         if (kept < unflushed) {
@@ -432,6 +531,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         store = store.crash(kept);
         if (bug() == PlantedBug.WIPED_DISK_VOTES) {
             disk.wipe();
+            entrance.forgeIdentity();
             forgotten.clear();
             store = new MemoryPartitionStore();
         }
@@ -449,8 +549,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Empties the directory of a node that is down. */
     public void wipe() {
-        if (process == null) {
+        if (!entrance.hasProcess()) {
+            entrance.diskEmptied();
             damaged = true;
+            heardOf.clear();
             wipes++;
             disk.wipe();
             forgotten.clear();
@@ -460,41 +562,15 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /**
-     * Gives the node a new disk in the place of one that was emptied. All others must be there to
-     * tell which runs and groups it had.
-     *
-     * @return whether they are
+     * Lets the next starts of an emptied node have {@code --disk-replaced}. If the cluster's nodes
+     * have changed, they also get the present nodes and {@code --join}.
      */
-    public boolean replaceDisk() {
-        List<SimulatedNode> others = new ArrayList<>(cluster.nodes());
-        others.remove(this);
-        Optional<RunHistory> last =
-                others.stream()
-                        .flatMap(other -> other.lastRunOf(uuid).stream())
-                        .max(Comparator.comparingLong(RunHistory::incarnation));
-        if (process != null
-                || last.isEmpty()
-                || !others.stream().allMatch(SimulatedNode::isRunning)) {
-            return false;
+    public void replaceDisk() {
+        lost = false;
+        entrance.replaceDisk();
+        if (cluster.entries().membership().hasChanged() && cluster.has(this)) {
+            cluster.configureToJoin(this);
         }
-        long lastGroup =
-                others.stream()
-                        .flatMap(other -> other.replicas().stream())
-                        .mapToLong(replica -> replica.group().value())
-                        .max()
-                        .orElse(GroupId.SYSTEM.value());
-        try (Disk replaced = disk.open()) {
-            Replacement.prepare(replaced, uuid, last.get(), lastGroup);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        damaged = false;
-        simulation().happened(RareEvent.DISK_REPLACED);
-        return true;
-    }
-
-    private Optional<RunHistory> lastRunOf(UUID node) {
-        return process == null ? Optional.empty() : process.lastRunOf(node);
     }
 
     /** Keeps a copy of what is durable on the disk now, to be put back later. */
@@ -525,8 +601,9 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** Puts the copy back, on a node that is down. */
     public void putCopyBack() {
         Copy kept = copy;
-        if (process == null && kept != null) {
+        if (!entrance.hasProcess() && kept != null) {
             damaged = true;
+            entrance.diskRestored();
             disk.restore(kept.image());
             forgotten.clear();
             store = kept.store().copyOfDurable();
@@ -538,6 +615,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         disk.restore(original.disk.image());
         store = original.store.copyOfDurable();
         known = original.known;
+        entrance.diskCopiedFrom(original.entrance);
+        damaged = original.damaged;
     }
 
     void heardOf(NodeId peer, RunHistory theirs) {
@@ -661,7 +740,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     boolean deliver(Envelope envelope, RunHistory sender) {
-        if (process == null) {
+        if (process == null || !envelope.to().node().equals(id())) {
             return false;
         }
         process.deliver(envelope, sender);

@@ -4,7 +4,6 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
-import dev.stator.replication.NodeId;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,7 +19,7 @@ import java.util.TreeMap;
  * highest unless the history is an upgrade.
  *
  * <p>An older version is the present code that offers a released level, as a node with {@code
- * featureLevel} in its configuration does. The maps are never iterated.
+ * featureLevel} in its configuration does. The maps are by name, and never iterated.
  */
 public final class Versions {
     /** The levels of the releases from which a cluster can be upgraded. */
@@ -29,9 +28,9 @@ public final class Versions {
     private final SimulatedCluster cluster;
 
     /** For each node that began with the older version, the level from each of its starts on. */
-    private final Map<NodeId, NavigableMap<Long, Integer>> programs = new HashMap<>();
+    private final Map<String, NavigableMap<Long, Integer>> programs = new HashMap<>();
 
-    private final Map<NodeId, Integer> inForce = new HashMap<>();
+    private final Map<String, Integer> inForce = new HashMap<>();
     private int released = FeatureLevel.HIGHEST;
 
     Versions(SimulatedCluster cluster) {
@@ -41,7 +40,9 @@ public final class Versions {
     /** Gives all founders the release of this level. Must be called before any node starts. */
     public void beginAt(int level) {
         released = level;
-        cluster.nodes().forEach(node -> programs.put(node.id(), new TreeMap<>(Map.of(0L, level))));
+        cluster.nodes()
+                .forEach(node ->
+                        programs.put(node.place().name(), new TreeMap<>(Map.of(0L, level))));
     }
 
     public boolean isUpgrade() {
@@ -55,13 +56,13 @@ public final class Versions {
 
     /** The same with the version of a level. */
     public void install(SimulatedNode node, int level) {
-        Optional.ofNullable(programs.get(node.id()))
+        Optional.ofNullable(programs.get(node.place().name()))
                 .ifPresent(levels -> levels.put(node.starts() + 1, level));
     }
 
     /** Returns the level of the version that the node runs, or ran last. */
     public int offeredBy(SimulatedNode node) {
-        NavigableMap<Long, Integer> levels = isUpgrade() ? programs.get(node.id()) : null;
+        NavigableMap<Long, Integer> levels = isUpgrade() ? programs.get(node.place().name()) : null;
         return levels == null
                 ? FeatureLevel.HIGHEST
                 : Objects.requireNonNull(levels.floorEntry(node.starts())).getValue();
@@ -99,7 +100,7 @@ public final class Versions {
 
     /** Returns the highest level that the node has heard to be in force. */
     public int inForceAt(SimulatedNode node) {
-        return isUpgrade() ? inForce.getOrDefault(node.id(), released) : released;
+        return isUpgrade() ? inForce.getOrDefault(node.place().name(), released) : released;
     }
 
     /** Returns whether every node that is not lost knows this level, or a higher one. */
@@ -116,7 +117,7 @@ public final class Versions {
 
     void tell(SimulatedNode node, int level) {
         if (level > inForceAt(node)) {
-            inForce.put(node.id(), level);
+            inForce.put(node.place().name(), level);
             cluster.simulation()
                     .note(node.name() + " learns that feature level " + level + " is in force");
         }

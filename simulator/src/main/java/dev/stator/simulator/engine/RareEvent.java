@@ -56,6 +56,9 @@ public enum RareEvent {
     TWO_DAMAGED_BESIDE_LOST_DISK("two replicas of a group are damaged, and the third is lost"),
     RANGE_REPAIRED("a replica replaces a damaged range by another member's rows"),
     DAMAGE_FORGOTTEN("a store forgets damage to keys of no replica"),
+    ENTRY_INTERRUPTED(
+            "a node crashes while it checks its start, forms, joins or replaces its disk"),
+    FOUNDER_LOST_DISK("a founder loses its disk while the cluster forms"),
     DIRECTORY_WIPED("a machine's directory is emptied"),
     DISK_REPLACED_IN_TURN(
             "a disk is replaced as soon as the cluster is healthy after the last one"),

@@ -134,7 +134,7 @@ final class Machines {
                 (1 + millis) * MILLIS,
                 () -> {
                     restarting.remove(node);
-                    if (!node.isUp() && !node.lost()) {
+                    if (!node.isUp() && !node.isEntering() && !node.lost()) {
                         simulation.note("start of " + node.name());
                         node.start();
                     }
@@ -225,7 +225,8 @@ final class Machines {
         simulation.note("the directory of " + victim.name() + " is emptied");
         victim.crash(SimulatedNode.Crash.POWER);
         victim.wipe();
-        if (random.nextInt(4) != 0 && victim.replaceDisk()) {
+        if (random.nextInt(4) != 0 && !victim.lost()) {
+            victim.replaceDisk();
             simulation.note(victim.name() + " gets a new disk");
         }
         restartLater(victim);

@@ -82,6 +82,7 @@ public final class Nemesis {
             swarm.lots().stream().distinct().sorted().forEach(opening::add);
         }
         cluster.onSplit(this::aimAtSplit);
+        cluster.onEntry(this::aimAtEntry);
         if (swarm.brings(Fault.CLOCK)) {
             cluster.nodes().forEach(machines::changeRateWithinBound);
         }
@@ -185,6 +186,14 @@ public final class Nemesis {
                         }
                     }
                 });
+    }
+
+    private void aimAtEntry(SimulatedNode node) {
+        if (active && strikesLeft > 0 && swarm.brings(Fault.CRASH) && random.nextBoolean()) {
+            strikesLeft--;
+            counts.merge(Fault.CRASH, 1L, Long::sum);
+            EntryCrashes.aimAt(node, random);
+        }
     }
 
     private void strike(Fault kind) {

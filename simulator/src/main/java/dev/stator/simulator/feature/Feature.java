@@ -35,6 +35,9 @@ public enum Feature {
     STREAMS(6),
     EXPIRY(4),
 
+    /** Faults while the cluster forms. Every cluster forms, also without them. */
+    FORMATION(3),
+
     /** A history of days or weeks with incidents of the archive, in place of the usual one. */
     RECOVERY(7);
 

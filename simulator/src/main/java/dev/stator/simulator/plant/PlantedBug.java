@@ -18,6 +18,9 @@ public enum PlantedBug {
     WIPED_DISK_VOTES("a machine that crashed comes back with an empty disk and its old name"),
     RESTORED_DISK_VOTES(
             "a machine whose disk was put back to an older copy is let in by its peers"),
+    HIDE_GENESIS_FROM_STRANGERS(
+            "a member tells a founder that has lost its disk that no cluster has formed"),
+    TELL_NO_GROUPS("a member tells a node with a new disk of the system group alone"),
     FORGET_PROMISES(
             "promises are not written to the log: after a restart a node votes again in a ballot"),
     VOTE_TWICE("an acceptor votes in a ballot below the one it has promised"),

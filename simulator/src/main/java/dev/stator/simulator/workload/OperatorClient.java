@@ -6,7 +6,6 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
-import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.List;
@@ -41,7 +40,8 @@ final class OperatorClient {
         if (!workload.isRunning()) {
             return;
         }
-        List<SimulatedNode> apart = workload.cluster().apart();
+        List<SimulatedNode> apart =
+                workload.cluster().apart().stream().filter(node -> !node.lost()).toList();
         if (!apart.isEmpty() && random.nextInt(3) != 0) {
             add(apart.get(random.nextInt(apart.size())));
         } else if (!drained.isEmpty() && !workload.streamed() && random.nextInt(3) == 0) {
@@ -53,15 +53,8 @@ final class OperatorClient {
     }
 
     private void add(SimulatedNode node) {
-        SimulatedCluster cluster = workload.cluster();
-        ask(
-                new AdminRequest.AddNode(node.place()),
-                response -> {
-                    if (response instanceof AdminResponse.NodeAdded(var nodes)) {
-                        drained.remove(node.name());
-                        cluster.join(node, nodes);
-                    }
-                });
+        drained.remove(node.name());
+        workload.cluster().join(node);
     }
 
     private void drain() {

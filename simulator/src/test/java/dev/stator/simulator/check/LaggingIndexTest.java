@@ -198,7 +198,7 @@ class LaggingIndexTest {
         SimulatedNode node = indexes.cluster.nodes().getFirst();
         node.crash(SimulatedNode.Crash.POWER);
         node.wipe();
-        assertThat(node.replaceDisk()).isTrue();
+        node.replaceDisk();
         node.start();
         indexes.simulation.runFor(15 * SECOND);
 

@@ -35,20 +35,12 @@ public record RunHistory(long incarnation, List<Long> names) {
     }
 
     /**
-     * Counts a run that begins, durably.
+     * Returns the runs with one that begins, and writes nothing.
      *
      * @param initialized whether the directory has been in use: then there were runs before
      * @param name of the new run, random
      * @throws DamagedFileException where the runs cannot be read, or are missing
      */
-    public static RunHistory begin(Disk dataDirectory, boolean initialized, long name)
-            throws IOException {
-        RunHistory begun = plan(dataDirectory, initialized, name);
-        begun.store(dataDirectory);
-        return begun;
-    }
-
-    /** Returns what {@link #begin} would, and writes nothing. */
     public static RunHistory plan(Disk dataDirectory, boolean initialized, long name)
             throws IOException {
         Optional<RunHistory> earlier = read(dataDirectory);

@@ -117,7 +117,7 @@ class NodeIdentityTest {
             Replacement.prepare(disk, FIRST, lastRun, 50);
 
             assertThat(Replacement.lastGroupLost(disk)).hasValue(50);
-            assertThat(RunHistory.begin(disk, false, 80))
+            assertThat(RunHistory.plan(disk, false, 80))
                     .isEqualTo(new RunHistory(8, List.of(70L, 80L)));
         }
     }

@@ -32,7 +32,9 @@ class PeerRunsTest {
     }
 
     private RunHistory start(Disk disk) throws IOException {
-        return RunHistory.begin(disk, false, nextName++);
+        RunHistory runs = RunHistory.plan(disk, false, nextName++);
+        runs.store(disk);
+        return runs;
     }
 
     private boolean isAdmitted(RunHistory runs) throws IOException {
@@ -112,7 +114,7 @@ class PeerRunsTest {
 
     @Test
     void aDirectoryInUseThatLacksItsRunsIsDamaged() {
-        assertThatThrownBy(() -> RunHistory.begin(nodeDisk.open(), true, 1))
+        assertThatThrownBy(() -> RunHistory.plan(nodeDisk.open(), true, 1))
                 .isInstanceOf(DamagedFileException.class);
     }
 

@@ -1,0 +1,275 @@
+package dev.stator.simulator.entry;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.Replacement;
+import dev.stator.storage.join.ClusterEntry.Entered;
+import dev.stator.storage.join.EntryConfig;
+import dev.stator.storage.join.IdentityFiles;
+import dev.stator.storage.join.KnownNodes;
+import dev.stator.storage.join.MemberPort;
+import dev.stator.storage.join.StartRefusedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the processes of one machine as an operator does, and judges how each start ends. The
+ * operator leaves a flag out once the node has entered.
+ */
+public final class Entrance {
+    /** The leading bits of an identity are the machine's name, so that ballots can be read. */
+    public static final int NAME_SHIFT = 48;
+
+    /** The machine, and the roles of its process. */
+    public interface Machine extends EntryProcess.Machine {
+        ClusterNode place();
+
+        /** Returns whether its directory may be refused. */
+        boolean damaged();
+
+        /** Other nodes may hear of this identity from now on. */
+        void begins(NodeId identity);
+
+        /** Starts the roles of a node that belongs to a cluster. */
+        MemberPort startRoles(Disk disk, IdentityFiles.Run run, Entered cluster) throws IOException;
+
+        /** Ends the process by a crash. */
+        void crash();
+
+        /** Ends the process, which cannot go on. */
+        void failed(Exception cause);
+
+        /** Ends the process, which the cluster has refused. */
+        void refused(boolean isMember);
+
+        void brokeMembership(String what);
+    }
+
+    private final Machine machine;
+    private final Entries shared;
+    private final MembershipChecker membership;
+    private final SimulatedDisk disk;
+    private final SplittableRandom random;
+    private List<ClusterNode> configured;
+    private boolean joins;
+    private boolean replacesDisk;
+
+    /** Whether it was to join while the feature level might not allow that. */
+    private boolean mayBeRefusedToJoin;
+
+    private boolean hasBegunRun;
+    private boolean hasEntered;
+    private boolean isEmptied;
+    private boolean crashesInWrite;
+    private @Nullable EntryProcess process;
+    private @Nullable KnownNodes known;
+
+    public Entrance(
+            Machine machine, Entries shared, SimulatedDisk disk, List<ClusterNode> founders) {
+        this.machine = machine;
+        this.shared = shared;
+        this.membership = shared.membership();
+        this.disk = disk;
+        this.random = shared.simulation().split();
+        this.configured = founders;
+    }
+
+    /** Returns a new identity for the machine that has this one. */
+    public static NodeId renew(NodeId former, SplittableRandom random) {
+        long name = former.high() >>> NAME_SHIFT << NAME_SHIFT;
+        return new NodeId(
+                name | (random.nextLong() >>> (Long.SIZE - NAME_SHIFT)), random.nextLong());
+    }
+
+    /** Returns whether a process exists, whether or not it has entered. */
+    public boolean hasProcess() {
+        return process != null;
+    }
+
+    /** Returns whether the present start has to join, or to replace a disk. */
+    public boolean hasFlags() {
+        return joins || replacesDisk;
+    }
+
+    /** Returns whether the directory was emptied, and no node has entered with it since. */
+    public boolean isEmptied() {
+        return isEmptied;
+    }
+
+    /** Returns whether a process of this machine has ever entered a cluster. */
+    public boolean hasEntered() {
+        return hasEntered;
+    }
+
+    public void start() {
+        EntryConfig config =
+                new EntryConfig(
+                        entryOf(machine.place()),
+                        configured.stream().map(Entrance::entryOf).toList(),
+                        "the directory of " + machine.place().name(),
+                        new EntryConfig.Flags(joins, joins, replacesDisk));
+        try {
+            process = new EntryProcess(machine, new Outcomes(), shared, config, disk.open());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        process.start();
+    }
+
+    private static EntryConfig.Node entryOf(ClusterNode node) {
+        return new EntryConfig.Node(node.name(), node.zone(), node.name(), node.roles(), "");
+    }
+
+    public void end() {
+        if (process != null) {
+            process.end();
+        }
+        process = null;
+        known = null;
+        crashesInWrite = false;
+    }
+
+    /** Passes a list of nodes from auto-admin to the directory. */
+    public void take(NodeList nodes) {
+        if (known != null) {
+            known.take(nodes);
+        }
+    }
+
+    /**
+     * Gives the next starts {@code --join}, {@code --new-zone} and these nodes.
+     *
+     * @param isAllowed whether all nodes know a feature level that lets nodes join
+     */
+    public void join(List<ClusterNode> present, boolean isAllowed) {
+        configured = present;
+        joins = true;
+        mayBeRefusedToJoin |= !isAllowed;
+    }
+
+    /** Gives the next starts {@code --disk-replaced}. */
+    public void replaceDisk() {
+        replacesDisk = true;
+    }
+
+    /** Crashes a node that has not entered, in an operation on its disk after so many others. */
+    public void crashInWrite(SimulatedDisk.Fault fault, int passing) {
+        if (process != null && known == null) {
+            crashesInWrite = true;
+            disk.armAfter(fault, passing);
+        }
+    }
+
+    public void diskEmptied() {
+        isEmptied = true;
+        if (hasEntered) {
+            membership.diskLost(machine.place());
+        }
+    }
+
+    public void diskRestored() {
+        isEmptied = false;
+        membership.diskRestored(machine.place().node());
+    }
+
+    /** The machine has got a copy of another one's disk. */
+    public void diskCopiedFrom(Entrance original) {
+        configured = original.configured;
+        joins = original.joins;
+        replacesDisk = original.replacesDisk;
+        isEmptied = original.isEmptied;
+        hasBegunRun = true;
+    }
+
+    /** Gives an empty directory the node's identity, and nothing else. It is a planted mistake. */
+    public void forgeIdentity() {
+        try (Disk empty = disk.open()) {
+            NodeIdentity.openOrMint(empty, uuidOf(machine.place().node()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static UUID uuidOf(NodeId node) {
+        return new UUID(node.high(), node.low());
+    }
+
+    private final class Outcomes implements EntryProcess.Outcomes {
+        @Override
+        public UUID freshIdentity() {
+            NodeId own = machine.place().node();
+            return uuidOf(hasBegunRun ? renew(own, random) : own);
+        }
+
+        @Override
+        public void begins(NodeId identity) {
+            hasBegunRun = true;
+            machine.begins(identity);
+        }
+
+        @Override
+        public MemberPort entered(Disk directory, IdentityFiles.Run run, Entered cluster)
+                throws IOException {
+            crashesInWrite = false;
+            disk.disarm();
+            ClusterNode self =
+                    new ClusterNode(
+                            run.identity().nodeId(),
+                            machine.place().zone(),
+                            machine.place().name(),
+                            "",
+                            false);
+            OptionalLong lastGroupLost = Replacement.lastGroupLost(directory);
+            membership
+                    .enters(self, cluster.genesis(), cluster.nodes().present(), lastGroupLost)
+                    .ifPresent(machine::brokeMembership);
+            if (isEmptied && lastGroupLost.isPresent()) {
+                shared.simulation().happened(RareEvent.DISK_REPLACED);
+            } else if (joins) {
+                shared.simulation().happened(RareEvent.NODE_JOINED);
+            }
+            known = cluster.nodes();
+            MemberPort member = machine.startRoles(directory, run, cluster);
+            hasEntered = true;
+            isEmptied = false;
+            joins = false;
+            replacesDisk = false;
+            return member;
+        }
+
+        @Override
+        public void failed(Exception cause) {
+            if (cause instanceof StartRefusedException refusal) {
+                judge(refusal);
+            } else if (crashesInWrite && cause.getClass() == IOException.class) {
+                machine.crash();
+            } else {
+                machine.failed(cause);
+            }
+        }
+    }
+
+    /** A node that is started as the manual says, with its own or a new disk, is not refused. */
+    private void judge(StartRefusedException refusal) {
+        String name = machine.place().name();
+        boolean isMember = membership.isListed(name);
+        boolean hasWrongDirectory = machine.damaged() && !(isEmptied && replacesDisk && isMember);
+        if (!hasWrongDirectory && (joins ? !mayBeRefusedToJoin : isMember)) {
+            machine.brokeMembership(
+                    "a node that is started as the manual says must enter, but %s is refused: %s"
+                            .formatted(name, refusal.getMessage()));
+        }
+        shared.simulation().note("node " + name + " is refused: " + refusal.getMessage());
+        machine.refused(isMember);
+    }
+}

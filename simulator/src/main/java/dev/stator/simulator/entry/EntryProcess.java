@@ -1,0 +1,181 @@
+package dev.stator.simulator.entry;
+
+import dev.stator.model.Bytes;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.NodeClock;
+import dev.stator.simulator.plant.WrongEntries;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.formation.Hello;
+import dev.stator.storage.formation.Inquiry;
+import dev.stator.storage.join.Candidate;
+import dev.stator.storage.join.ClusterEntry;
+import dev.stator.storage.join.ClusterEntry.Entered;
+import dev.stator.storage.join.EntryConfig;
+import dev.stator.storage.join.EntryPort;
+import dev.stator.storage.join.IdentityFiles;
+import dev.stator.storage.join.MemberPort;
+import dev.stator.storage.join.Newcomers;
+import dev.stator.storage.join.StartRefusedException;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Runs the {@link ClusterEntry} of one process, from its start to its end. Once the node is a
+ * member, it answers other nodes that start.
+ */
+public final class EntryProcess {
+    /** The machine on which the process runs. */
+    public interface Machine {
+        NodeClock clock();
+
+        /** Returns false for a version that closes the connection of an inquiry. */
+        boolean answersInquiries();
+
+        /** Runs the action now, or when the process goes on after a pause. */
+        void run(Runnable action);
+    }
+
+    /** What the start leads to. */
+    interface Outcomes {
+        /** Returns the identity for an empty directory. */
+        UUID freshIdentity();
+
+        /** A run has begun, and other nodes may hear of its identity from now on. */
+        void begins(NodeId identity);
+
+        /** Starts the roles of a node that belongs to a cluster. */
+        MemberPort entered(Disk disk, IdentityFiles.Run run, Entered cluster) throws IOException;
+
+        /** The process must end. */
+        void failed(Exception cause);
+    }
+
+    private final Machine machine;
+    private final Outcomes outcomes;
+    private final Entries shared;
+    private final String address;
+    private final IdentityFiles files;
+    private final SplittableRandom random;
+    private final ClusterEntry entry;
+    private Optional<IdentityFiles.Before> before = Optional.empty();
+    private Optional<Newcomers> newcomers = Optional.empty();
+    private boolean isAlive = true;
+
+    EntryProcess(
+            Machine machine, Outcomes outcomes, Entries shared, EntryConfig config, Disk disk) {
+        this.machine = machine;
+        this.outcomes = outcomes;
+        this.shared = shared;
+        this.address = config.self().rpc();
+        this.files = new IdentityFiles(disk);
+        this.random = shared.simulation().split();
+        this.entry = new ClusterEntry(config, files, new Port());
+    }
+
+    void start() {
+        shared.hellos().listen(address, new Listener());
+        run(() -> entry.check(this::beginRun));
+    }
+
+    private void beginRun() throws IOException {
+        before = Optional.of(files.beforeRun());
+        IdentityFiles.Run run = files.planRun(outcomes.freshIdentity(), random.nextLong());
+        run.runs().store(files.disk());
+        NodeId self = run.identity().nodeId();
+        outcomes.begins(self);
+        UUID clusterId = new UUID(random.nextLong(), random.nextLong());
+        entry.enter(
+                files.disk(),
+                new Candidate(self, shared.shards(), clusterId),
+                entered -> {
+                    MemberPort member = outcomes.entered(files.disk(), run, entered);
+                    newcomers = Optional.of(entry.receive(entered, member));
+                });
+    }
+
+    void end() {
+        isAlive = false;
+        shared.hellos().close(address);
+    }
+
+    private void run(EntryPort.Step step) {
+        if (isAlive) {
+            machine.run(() -> {
+                try {
+                    runOrUndo(step);
+                } catch (IOException | RuntimeException e) {
+                    outcomes.failed(e);
+                }
+            });
+        }
+    }
+
+    private void runOrUndo(EntryPort.Step step) throws IOException {
+        try {
+            step.run();
+        } catch (StartRefusedException e) {
+            if (before.isPresent()) {
+                files.undoRun(before.get(), true);
+            }
+            throw e;
+        }
+    }
+
+    private final class Port implements EntryPort {
+        @Override
+        public long nanos() {
+            return machine.clock().nanos();
+        }
+
+        @Override
+        public void after(long nanos, Step step) {
+            shared.simulation().after(machine.clock().realNanos(nanos), () -> run(step));
+        }
+
+        @Override
+        public Consumer<byte[]> senderTo(String name, String to) {
+            return message ->
+                    shared.hellos().send(address, to, WrongEntries.message(shared.bug(), message));
+        }
+
+        @Override
+        public void ask(String name, String to, byte[] question, Next<Reply> then) {
+            shared.hellos().ask(address, to, question, reply -> run(() -> then.accept(reply)));
+        }
+
+        @Override
+        public int nextInt(int bound) {
+            return random.nextInt(bound);
+        }
+    }
+
+    private final class Listener implements HelloNetwork.Listener {
+        @Override
+        public void take(byte[] message) {
+            run(() -> entry.onMessage(message));
+        }
+
+        @Override
+        public void answer(byte[] question, Consumer<EntryPort.Reply> reply) {
+            Consumer<Inquiry> answer =
+                    inquiry ->
+                            reply.accept(
+                                    new EntryPort.Reply.Answer(
+                                            Bytes.wrap(
+                                                    WrongEntries.answer(shared.bug(), inquiry)
+                                                            .encode())));
+            run(() -> {
+                if (!machine.answersInquiries()) {
+                    reply.accept(new EntryPort.Reply.HungUp());
+                } else if (newcomers.isPresent()) {
+                    newcomers.get().answerInquiry(Hello.senderOf(question), answer);
+                } else {
+                    answer.accept(new Inquiry.InNoCluster());
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.stator.simulator.entry;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.formation.Genesis;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Checks each node that enters the cluster, before its roles start.
+ *
+ * <ul>
+ *   <li>All disks that hold a genesis hold the same one.
+ *   <li>A name belongs to one identity at a time.
+ *   <li>A node that keeps its identity on a new disk knows each group in which it may have voted.
+ * </ul>
+ */
+public final class MembershipChecker {
+    private final Function<NodeId, SortedSet<GroupId>> servedGroupsOf;
+
+    /** The genesis on each machine's present disk, by the machine's name. */
+    private final SortedMap<String, Genesis> held = new TreeMap<>();
+
+    /** The groups of each node that has lost its disk, and has not run since. Never iterated. */
+    private final Map<NodeId, SortedSet<GroupId>> forgotten = new HashMap<>();
+
+    private NodeList newest = new NodeList(0, List.of());
+
+    /**
+     * @param servedGroupsOf returns the groups whose leaders serve, and have the node as a member
+     */
+    public MembershipChecker(Function<NodeId, SortedSet<GroupId>> servedGroupsOf) {
+        this.servedGroupsOf = servedGroupsOf;
+    }
+
+    /** Notes a list of nodes that some node has. */
+    public void known(NodeList nodes) {
+        if (nodes.version() >= newest.version()) {
+            newest = nodes;
+        }
+    }
+
+    /** Returns whether the newest list of nodes that any node has had has the name. */
+    public boolean isListed(String name) {
+        return newest.named(name).isPresent();
+    }
+
+    /** Returns whether the list of nodes has changed since the cluster was formed. */
+    public boolean hasChanged() {
+        return newest.version() > 0;
+    }
+
+    /** Notes that a node which has run loses its disk. */
+    public void diskLost(ClusterNode node) {
+        held.remove(node.name());
+        forgotten
+                .computeIfAbsent(node.node(), _ -> new TreeSet<>())
+                .addAll(servedGroupsOf.apply(node.node()));
+        if (held.isEmpty()) {
+            newest = new NodeList(0, List.of());
+        }
+    }
+
+    /** Notes that a node has an earlier disk again. Other nodes refuse it by its runs. */
+    public void diskRestored(NodeId node) {
+        forgotten.remove(node);
+    }
+
+    /**
+     * Returns the promise that a node breaks by entering.
+     *
+     * @param nodes the node's own list of nodes
+     * @param lastGroupLost up to which its replicas wait to be readmitted
+     */
+    public Optional<String> enters(
+            ClusterNode node, Genesis genesis, NodeList nodes, OptionalLong lastGroupLost) {
+        Optional<String> broken =
+                secondGenesis(node, genesis)
+                        .or(() -> secondIdentity(node, nodes))
+                        .or(() -> forgottenVotes(node, lastGroupLost));
+        held.put(node.name(), genesis);
+        forgotten.remove(node.node());
+        return broken;
+    }
+
+    private Optional<String> secondGenesis(ClusterNode node, Genesis genesis) {
+        return held.entrySet().stream()
+                .filter(other -> !other.getValue().equals(genesis))
+                .findFirst()
+                .map(other ->
+                        "the nodes must form one cluster, but %s belongs to cluster %s and %s to cluster %s"
+                                .formatted(
+                                        node.name(),
+                                        genesis.clusterId(),
+                                        other.getKey(),
+                                        other.getValue().clusterId()));
+    }
+
+    private Optional<String> secondIdentity(ClusterNode node, NodeList nodes) {
+        return newest.named(node.name())
+                .filter(listed ->
+                        newest.version() == nodes.version() && !listed.node().equals(node.node()))
+                .map(listed ->
+                        "a name must belong to one node, but %s runs as %s, and the cluster knows it as %s"
+                                .formatted(node.name(), node.node(), listed.node()));
+    }
+
+    private Optional<String> forgottenVotes(ClusterNode node, OptionalLong lastGroupLost) {
+        SortedSet<GroupId> groups = forgotten.get(node.node());
+        if (groups == null) {
+            return Optional.empty();
+        }
+        String promise = "a node with a new disk must not vote until its leaders readmit it, but ";
+        if (lastGroupLost.isEmpty()) {
+            return Optional.of(promise + node.name() + " does not know that its disk is new");
+        }
+        return servedGroupsOf.apply(node.node()).stream()
+                .filter(group ->
+                        groups.contains(group) && group.value() > lastGroupLost.getAsLong())
+                .findFirst()
+                .map(group ->
+                        promise + node.name() + " does not know that it was a member of " + group);
+    }
+}
