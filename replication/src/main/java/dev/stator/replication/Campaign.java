@@ -43,6 +43,12 @@ final class Campaign {
     private final Set<NodeId> refusals = new LinkedHashSet<>();
     private final Map<NodeId, GroupMessage.Promise> promises = new TreeMap<>();
     private Ballot ballot = Ballot.NONE;
+
+    /**
+     * The ballot by which a member has ended this replica's leadership, if that began the attempt.
+     */
+    private Ballot rival = Ballot.NONE;
+
     private @Nullable NodeId source;
     private long fetchFromLsn;
     private boolean promisedByQuorum;
@@ -99,10 +105,23 @@ final class Campaign {
     }
 
     /**
-     * Starts phase 1 in a ballot above the given one; a leader that was superseded comes here
-     * without inquiring.
+     * Begins the attempt of a leader that a member has refused. Only a ballot above its promise
+     * brings that member back.
+     *
+     * @param heldLease if so, nobody leads in the promised ballot. Otherwise a successor may, whom
+     *     a higher ballot would depose
      */
-    void prepare(Ballot above, long nowNanos) {
+    void outbid(Ballot promised, boolean heldLease, long nowNanos) {
+        rival = promised;
+        if (heldLease) {
+            prepare(promised, nowNanos);
+        } else {
+            inquire(nowNanos);
+        }
+    }
+
+    /** Starts phase 1 in a ballot above the given one. */
+    private void prepare(Ballot above, long nowNanos) {
         NodeId self = leases.self();
         if (acceptor.boundByLease(self, nowNanos)) {
             stage = Stage.LOST;
@@ -111,7 +130,7 @@ final class Campaign {
         stage = Stage.PREPARING;
         deadlineNanos = nowNanos + leases.timing().leaseNanos();
         lastSentNanos = nowNanos;
-        ballot = above.next(self, leases.incarnation());
+        ballot = (rival.isAbove(above) ? rival : above).next(self, leases.incarnation());
         acceptor.promise(ballot);
         sendToOthers(new GroupMessage.Prepare(ballot, acceptor.committedLsn()));
         acceptor.sendWhenDurable(self, acceptor.promiseMessage());

@@ -578,11 +578,10 @@ public final class ReplicationGroup {
         if (campaign != null) {
             campaign.onRefusal(from, refusal);
         } else if (leadsIn(refusal.ballot()) && refusal.promised().isAbove(refusal.ballot())) {
-            // A member has promised a ballot that nobody leads in. Only a higher one brings it
-            // back.
+            boolean heldLease = holdsLease(nowNanos);
             endLeadership(nowNanos);
             campaign = new Campaign(acceptor, leases, port);
-            campaign.prepare(refusal.promised(), nowNanos);
+            campaign.outbid(refusal.promised(), heldLease, nowNanos);
         }
     }
 

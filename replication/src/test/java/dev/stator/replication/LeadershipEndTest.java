@@ -108,9 +108,38 @@ class LeadershipEndTest extends OneMember {
         assertThat(member.takeSent(B, GroupMessage.Accept.class)).isNotEmpty();
         Ballot higher = new Ballot(own.round() + 1, C);
         member.receive(B, new GroupMessage.Refusal(own, higher, false));
+        member.receive(C, new GroupMessage.InquiryAnswer(own, false));
         assertThat(member.takeSent(B, GroupMessage.Prepare.class))
                 .singleElement()
                 .matches(prepare -> prepare.ballot().isAbove(higher));
+    }
+
+    @Test
+    void aLeaderThatWasReplacedUnawaresDoesNotDeposeItsSuccessor() {
+        Ballot own = lead();
+        Ballot successor = new Ballot(own.round() + 1, C);
+        member.sent.clear();
+
+        member.receive(B, new GroupMessage.Refusal(own, successor, false));
+        member.receive(B, new GroupMessage.InquiryAnswer(successor, true));
+
+        assertThat(member.takeSent(B, GroupMessage.Prepare.class)).isEmpty();
+        assertThat(member.group.leads() || member.group.campaigns()).isFalse();
+    }
+
+    @Test
+    void aLeaderWithALeaseOutbidsARivalAtOnce() {
+        Ballot own = lead();
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Accepted(own, 1, 1, 1, 1));
+        Ballot rival = new Ballot(own.round() + 1, C);
+        member.sent.clear();
+
+        member.receive(C, new GroupMessage.Refusal(own, rival, false));
+
+        assertThat(member.takeSent(C, GroupMessage.Prepare.class))
+                .singleElement()
+                .matches(prepare -> prepare.ballot().isAbove(rival));
     }
 
     /** Else the next write would meet the refusal, however late, and its outcome be unknown. */
