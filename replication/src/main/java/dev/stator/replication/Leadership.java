@@ -179,6 +179,7 @@ final class Leadership {
                 && sinceNanos != 0
                 && Math.min(nowNanos - sinceNanos, nowNanos - beganNanos)
                         >= 2 * leases.timing().stallNanos()
+                && !leases.flickers(node, nowNanos)
                 && isSettled()
                 && followers.values().stream().noneMatch(other -> other.snapshotUnderWay)
                 && follower.flushes()
@@ -194,7 +195,7 @@ final class Leadership {
 
     /**
      * Who could lead next: followers with items that are heard, those that keep up before those
-     * that lag, and last this replica itself.
+     * that lag or whose links flicker, and last this replica itself.
      */
     List<NodeId> successors(List<NodeId> inTurn, long nowNanos) {
         long wantedLsn = Math.min(handOverLsn, acceptor.committedLsn());
@@ -203,7 +204,9 @@ final class Leadership {
         for (NodeId node : inTurn) {
             Progress follower = followers.get(node);
             if (follower != null && follower.flushes() && leases.hears(node, nowNanos)) {
-                (follower.matchLsn >= wantedLsn ? successors : lagging).add(node);
+                boolean keepsUp =
+                        follower.matchLsn >= wantedLsn && !leases.flickers(node, nowNanos);
+                (keepsUp ? successors : lagging).add(node);
             }
         }
         successors.addAll(lagging);

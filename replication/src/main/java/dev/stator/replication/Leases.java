@@ -111,6 +111,30 @@ public final class Leases {
         return configuration.isQuorum(heard) || silent(nowNanos);
     }
 
+    /** Returns whether the link to a node has lately broken and healed more than once. */
+    boolean flickers(NodeId peer, long nowNanos) {
+        PeerLink link = links.get(peer);
+        return link != null && link.flickers(nowNanos);
+    }
+
+    /** Returns whether more than one link flickers, which suggests that this node is the cause. */
+    public boolean flickers(long nowNanos) {
+        int flickering = 0;
+        for (PeerLink link : links.values()) {
+            flickering += link.flickers(nowNanos) ? 1 : 0;
+        }
+        return flickering > 1;
+    }
+
+    /** Returns whether this node has a quorum without the members whose links flicker. */
+    public boolean hasSteadyQuorum(Configuration configuration, long nowNanos) {
+        return configuration.isQuorum(
+                configuration.all().stream()
+                        .map(Member::node)
+                        .filter(node -> !flickers(node, nowNanos))
+                        .toList());
+    }
+
     /**
      * Whether a grant of this node to the given run of another one is still running. Once a later
      * run was heard, the earlier one relies on nothing any more.

@@ -30,6 +30,9 @@ final class PeerLink {
     /** It stays so until its grant has ended and others are elected, even if its links flicker. */
     static final int DEAF_HEARTBEATS_MIN = 10;
 
+    /** A link flickers while it has broken twice within this time. */
+    static final long FLICKER_NANOS = 10_000_000_000L;
+
     final NodeId node;
 
     /** Of the entries of all groups that were sent to the peer, and are not confirmed yet. */
@@ -59,6 +62,15 @@ final class PeerLink {
 
     private boolean isAnsweredSinceHeartbeat;
     private long deafUntilSequence;
+
+    /** Whether the peer's present run has answered. What was sent before its start is no loss. */
+    private boolean hasAnswered;
+
+    /** When answers last showed that heartbeats or answers before them were lost, up to twice. */
+    private int breaks;
+
+    private long lastBreakNanos;
+    private long earlierBreakNanos;
 
     private long nextAnswerNumber;
     private long nextHeartbeatAtNanos = Long.MIN_VALUE;
@@ -119,6 +131,7 @@ final class PeerLink {
             lastAnswerSeen = 0;
             missed = 0;
             deafUntilSequence = 0;
+            hasAnswered = false;
             // What was withdrawn stays: this very run may have led in it, its Accept came first.
         }
         heard = true;
@@ -137,6 +150,11 @@ final class PeerLink {
 
     private boolean isDeaf() {
         return missed > MISSED_MAX || nextSequence <= deafUntilSequence;
+    }
+
+    /** A connection delivers in order, so only a lost connection counts, and no pause or load. */
+    boolean flickers(long nowNanos) {
+        return breaks == 2 && nowNanos - earlierBreakNanos < FLICKER_NANOS;
     }
 
     /** Whether the cluster has the node, from now on. */
@@ -263,6 +281,12 @@ final class PeerLink {
     void takeAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
         long sequence = answer.sequence();
         drop(ceded, sequence);
+        if (hasAnswered && sequence > answeredSequence + 1) {
+            breaks = Math.min(breaks + 1, 2);
+            earlierBreakNanos = lastBreakNanos;
+            lastBreakNanos = nowNanos;
+        }
+        hasAnswered = true;
         answeredSequence = Math.max(answeredSequence, sequence);
         lastAnswerSeen = Math.max(lastAnswerSeen, answer.number());
         boolean remembered =

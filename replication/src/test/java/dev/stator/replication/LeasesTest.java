@@ -104,6 +104,37 @@ class LeasesTest {
     }
 
     @Test
+    void aLinkFlickersWhileItHasLostHeartbeatsTwiceWithinTenSeconds() {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        var _ = beat(leader, follower); // Before the first answer, a loss does not count.
+        take(leader, beat(leader, follower));
+        var _ = beat(leader, follower);
+        var _ = beat(leader, follower);
+        take(leader, beat(leader, follower));
+        long firstBreak = now;
+        assertThat(leader.flickers(FOLLOWER, now)).isFalse();
+
+        var _ = beat(leader, follower);
+        take(leader, beat(leader, follower));
+
+        assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS - 1)).isTrue();
+        assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS)).isFalse();
+    }
+
+    @Test
+    void restartsOfAPeerAreNoFlicker() {
+        Leases leader = leases(LEADER, 1);
+        for (int run = 1; run <= 4; run++) {
+            Leases follower = leases(FOLLOWER, run);
+            var _ = beat(leader, follower);
+            take(leader, beat(leader, follower));
+        }
+
+        assertThat(leader.flickers(FOLLOWER, now)).isFalse();
+    }
+
+    @Test
     void aCutOfBothDirectionsMakesNobodyDeaf() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);

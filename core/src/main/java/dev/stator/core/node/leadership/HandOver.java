@@ -84,11 +84,17 @@ public final class HandOver {
                     .forEach(replica -> replica.handOver(shard.nowNanos()));
         }
         if (shard.port().isWithdrawn()) {
-            retreat.advance(replicas, shard.nowNanos());
+            retreat.advance(replicas, _ -> true, shard.nowNanos());
+        } else if (shard.leases().flickers(shard.nowNanos())) {
+            retreat.advance(replicas, this::lacksSteadyQuorum, shard.nowNanos());
         }
         if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForRoom()) {
             resignAll();
         }
+    }
+
+    private boolean lacksSteadyQuorum(HostedReplica replica) {
+        return !shard.leases().hasSteadyQuorum(replica.group().configuration(), shard.nowNanos());
     }
 
     private boolean isBetterLedElsewhere(HostedReplica replica) {

@@ -6,10 +6,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * Hands over the leaderships of a node that has withdrawn. A group that has no other member to lead
- * it stays, since a bad leader is better than none.
+ * Hands over the leaderships of a node that has withdrawn, or whose links flicker. A group that has
+ * no other member to lead it stays, since a bad leader is better than none.
  */
 final class Retreat {
     static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -23,7 +24,8 @@ final class Retreat {
     private boolean hasBegun;
     private long stepAtNanos;
 
-    void advance(Collection<HostedReplica> replicas, long nowNanos) {
+    void advance(
+            Collection<HostedReplica> replicas, Predicate<HostedReplica> leaves, long nowNanos) {
         if (hasBegun && nowNanos - stepAtNanos < STEP_NANOS) {
             return;
         }
@@ -33,7 +35,8 @@ final class Retreat {
         replicas.stream()
                 .filter(replica ->
                         replica.group().hasSuccessor(nowNanos)
-                                && !triedAtNanos.containsKey(replica.id()))
+                                && !triedAtNanos.containsKey(replica.id())
+                                && leaves.test(replica))
                 .limit(HandOver.GROUPS_MAX)
                 .toList()
                 .forEach(replica -> {
