@@ -20,13 +20,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * everything else arrives.
  */
 class GrayFailureTest extends CalmCluster {
-    private static final long LOST_NANOS = 60 * SECOND;
+    private static final long LOST_NANOS = 30 * SECOND;
     private static final long FAILOVER_NANOS = 4 * SECOND;
+
+    /** Until routers know which nodes they reach. A write that is sent earlier may be lost. */
+    private static final long NOTICE_NANOS = SECOND;
 
     /** Until leaderships are back at their preferred members. */
     private static final long RETURN_NANOS = 20 * SECOND;
 
     private static final int DEAF = 0b0101;
+    private static final int CUT_OFF = 0b1111;
     private static final long WRITE_EVERY_NANOS = 250 * MILLIS;
 
     /** So many that each partition has some. */
@@ -37,14 +41,15 @@ class GrayFailureTest extends CalmCluster {
     }
 
     @Test
-    void lossesInOneDirectionEndNoLeadership() {
+    void lossesInOneDirectionEndNoLeadershipAndFailNoRouter() {
         createTable(4);
         SortedMap<GroupId, Ballot> leaders = leaders();
         for (SimulatedNode from : cluster.nodes()) {
             for (SimulatedNode to : cluster.nodes()) {
                 if (from != to) {
                     SimulatedNetwork.Cut cut = cluster.network().cut().link(from.id(), to.id());
-                    writeFor(LOST_NANOS, List.of(other(from, to)));
+                    writeFor(NOTICE_NANOS, List.of(other(from, to)));
+                    writeFor(LOST_NANOS, cluster.nodes());
                     assertThat(leaders())
                             .as("nothing arrives from %s at %s", from.name(), to.name())
                             .isEqualTo(leaders);
@@ -64,11 +69,9 @@ class GrayFailureTest extends CalmCluster {
         createTable(4);
         for (SimulatedNode third : cluster.nodes()) {
             SimulatedNetwork.Cut cut = cut(third, links);
-            // A router finds a leader gone by a write to it, whose outcome is then unknown.
-            writeFor(FAILOVER_NANOS, others(third));
+            simulation.runFor(NOTICE_NANOS);
+            writeFor(FAILOVER_NANOS - NOTICE_NANOS, others(third));
             SortedMap<GroupId, Ballot> leaders = leaders();
-            simulation.runUntil(() -> underWay == 0, 20 * SECOND);
-            failures.clear();
 
             writeFor(5 * SECOND, others(third));
 
@@ -97,6 +100,32 @@ class GrayFailureTest extends CalmCluster {
                 servedNanos = leaders().size() == groups ? simulation.nowNanos() : servedNanos;
                 assertThat(simulation.nowNanos() - servedNanos).isLessThan(FAILOVER_NANOS);
             }
+        }
+    }
+
+    /** No cut is long enough to end a lease. */
+    @Test
+    void leadershipsLeaveANodeWhoseLinksFlickerAndStayAway() {
+        createTable(4);
+        SimulatedNode sick = cluster.nodes().getFirst();
+        SortedMap<GroupId, Ballot> before = leaders();
+        flickerFor(FAILOVER_NANOS, sick);
+        SortedMap<GroupId, Ballot> after = leaders();
+
+        flickerFor(RETURN_NANOS, sick);
+
+        assertThat(before.values()).map(Ballot::owner).contains(sick.id());
+        assertThat(after.values()).map(Ballot::owner).doesNotContain(sick.id());
+        assertThat(after.keySet()).isEqualTo(before.keySet());
+        assertThat(leaders()).isEqualTo(after);
+    }
+
+    private void flickerFor(long nanos, SimulatedNode node) {
+        for (long end = simulation.nowNanos() + nanos; simulation.nowNanos() < end; ) {
+            SimulatedNetwork.Cut cut = cut(node, CUT_OFF);
+            simulation.runFor(250 * MILLIS);
+            cut.mend();
+            simulation.runFor(450 * MILLIS);
         }
     }
 

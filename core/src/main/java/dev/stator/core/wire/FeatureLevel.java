@@ -34,7 +34,7 @@ import java.util.Optional;
  * 10  damage that the archive remembers, second copies of its manifests, dated entries
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
  *     change logs and of deleted tables' streams, the check of the archive's place, layers that
- *     were read back, protected tables
+ *     were read back, protected tables, relays
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -255,6 +255,9 @@ public final class FeatureLevel {
 
     /** The record of a table that is being restored has the tags and the policy of its stream. */
     public static final int RESTORED_STREAMS = 11;
+
+    /** Nodes probe each other, and send through a third node where their link is broken. */
+    public static final int RELAYS = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

@@ -66,6 +66,7 @@ public sealed interface Message
                 ThrottlingMessage,
                 CanaryMessage,
                 HealingMessage,
+                RelayMessage,
                 Message.CredentialsDigest,
                 Message.AuditSettings,
                 AdminMessage {

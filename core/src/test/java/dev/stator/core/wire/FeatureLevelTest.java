@@ -49,7 +49,8 @@ class FeatureLevelTest {
                             + " CredentialsDigest RecordsWanted RecordsFound AskNeed NeedTold DescribeAccess AdminResponse.Access"
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
-                    "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsTold");
+                    "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsTold"
+                            + " Probe ProbeAnswer RelayTo RelayedFrom");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

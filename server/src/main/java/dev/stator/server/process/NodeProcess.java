@@ -1,5 +1,7 @@
 package dev.stator.server.process;
 
+import dev.stator.core.relay.Paths;
+import dev.stator.core.relay.Relay;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -78,6 +80,7 @@ import dev.stator.storage.join.ClusterEntry;
 import dev.stator.storage.join.KnownNodes;
 import dev.stator.storage.store.RocksPartitionStore;
 import dev.stator.storage.store.SharedVectorCache;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,6 +119,7 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<String> stopReason = Optional.empty();
     private volatile Optional<NodeRuntime> node = Optional.empty();
     private volatile Optional<RpcTransport> toOthers = Optional.empty();
+    private volatile Optional<RelayingTransport> relaying = Optional.empty();
     private volatile Optional<Routers> routers = Optional.empty();
     private volatile Optional<Triggers> triggers = Optional.empty();
     private volatile Optional<RegionLinks> link = Optional.empty();
@@ -169,10 +173,7 @@ final class NodeProcess implements RunningServer {
         this.config = config;
         this.settings = config.settings();
         this.watch = new Watch(config.name());
-        this.silentNodes =
-                new SilentNodes(
-                        lost -> routers.ifPresent(all -> all.disconnected(lost)),
-                        watch.alarms()::noteFailover);
+        this.silentNodes = new SilentNodes(this::linkLost, watch.alarms()::noteFailover);
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofNode(settings);
         this.security = NodeSecurity.start(config);
@@ -248,13 +249,14 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
+        Transport ofRoles = startRelaying(self, transport, levels, group);
         KnownThrottling throttling =
                 new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
-        Routers own = newRouters(self, nodes, levels, transport, throttling);
+        Routers own = newRouters(self, nodes, levels, ofRoles, throttling);
         routers = Optional.of(own);
         connectRegions(own, levels);
         var news = new NodeNews(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
-        NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
+        NodeRuntime runtime = runtime(genesis, files, ofRoles, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
         parts.push(rpc::takeLast);
@@ -275,7 +277,12 @@ final class NodeProcess implements RunningServer {
         }
         nodes.follow(present -> know(present, self, entry));
         rpc.hasShards(shards);
-        rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
+        rpc.onMessage(
+                genesis.clusterId(),
+                self,
+                transport.redialing(runtime::admit),
+                this::receive,
+                levels);
         runtime.start();
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server = listenForClients(own, runtime, threads);
@@ -286,6 +293,18 @@ final class NodeProcess implements RunningServer {
         startConsumers(own, levels);
         watchCredentials(server.keys(), self, genesis, news);
         return server;
+    }
+
+    private Transport startRelaying(
+            NodeId self, Transport direct, AnnouncedLevels levels, EventLoopGroup group) {
+        var callers =
+                new RelayingTransport.Callers(
+                        envelope -> routers.ifPresent(all -> all.undelivered(envelope)),
+                        lost -> routers.ifPresent(all -> all.disconnected(lost)));
+        var paths = new RelayingTransport(self, direct, levels::inForce, silentNodes, callers);
+        relaying = Optional.of(paths);
+        group.scheduleWithFixedDelay(paths::tick, 0, Relay.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        return paths;
     }
 
     private Optional<Path> issuerKeysDirectory(AnnouncedLevels levels) {
@@ -354,10 +373,7 @@ final class NodeProcess implements RunningServer {
                         nodes.present().nodes(),
                         config.access(),
                         false,
-                        envelope ->
-                                sendOfRouter(
-                                        FeatureLevel.ofRouter(envelope, levels.inForce()),
-                                        transport),
+                        sent -> transport.send(FeatureLevel.ofRouter(sent, levels.inForce())),
                         () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
                         throttling,
                         levels::inForce,
@@ -516,6 +532,7 @@ final class NodeProcess implements RunningServer {
             return;
         }
         toOthers.ifPresent(transport -> transport.become(entry.addressesOfOthers(nodes, self)));
+        relaying.ifPresent(paths -> paths.know(nodes.nodes()));
         routers.ifPresent(all -> all.know(nodes.nodes()));
         node.ifPresent(runtime -> runtime.know(nodes));
         canaries.ifPresent(part -> part.know(nodes.nodes()));
@@ -567,20 +584,14 @@ final class NodeProcess implements RunningServer {
 
     /** Handles a message from another node. */
     private void receive(Envelope envelope, int wireBytes) {
-        silentNodes.heard(envelope.from().node());
-        deliver(envelope, wireBytes);
+        Envelope forRole = relaying.orElseThrow().receive(envelope);
+        if (forRole != null) {
+            deliver(forRole, wireBytes);
+        }
     }
 
-    /**
-     * Sends a router's message. If the receiver is silent, the router is told at once and can try
-     * another node.
-     */
-    private void sendOfRouter(Envelope envelope, Transport transport) {
-        if (silentNodes.isSilent(envelope.to().node())) {
-            routers.ifPresent(all -> all.undelivered(envelope));
-        } else {
-            transport.send(envelope);
-        }
+    private void linkLost(NodeId other) {
+        relaying.ifPresent(paths -> paths.linkLost(other));
     }
 
     private void deliver(Envelope envelope, int wireBytes) {
@@ -592,7 +603,7 @@ final class NodeProcess implements RunningServer {
             comparison.ifPresent(
                     own -> own.receive(envelope.from().node(), told, System.nanoTime()));
         } else if (Watch.isAsked(envelope)) {
-            toOthers.ifPresent(transport -> watch.answer(envelope, transport));
+            relaying.ifPresent(transport -> watch.answer(envelope, transport));
         } else {
             node.ifPresent(runtime -> runtime.deliver(envelope, wireBytes));
         }
@@ -601,7 +612,7 @@ final class NodeProcess implements RunningServer {
     private final class Losses implements RpcTransport.Losses {
         @Override
         public void undelivered(Envelope envelope) {
-            routers.ifPresent(all -> all.undelivered(envelope));
+            routers.ifPresent(all -> all.undelivered(Paths.original(envelope)));
         }
 
         /** Answers a request that an older node cannot read, on behalf of that node. */
@@ -621,7 +632,7 @@ final class NodeProcess implements RunningServer {
 
         @Override
         public void disconnected(NodeId lost) {
-            routers.ifPresent(all -> all.disconnected(lost));
+            linkLost(lost);
         }
 
         @Override

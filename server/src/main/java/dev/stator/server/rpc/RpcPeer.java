@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  *   ▲                      │ failed                 │ refused, closed     │ closed
  *   └───after a pause──────┴────────────────────────┴─────────────────────┘
  * </pre>
+ *
+ * <p>A {@linkplain #redial greeting of the other node} cuts a pause short, and replaces an attempt
+ * that is still connecting.
  *
  * <p>What cannot be sent now is dropped and counted: the protocol tolerates loss, and a long queue
  * would only make it late. While the connection is open messages wait in the {@link Outbox}.
@@ -72,6 +76,7 @@ final class RpcPeer {
     /** Threads that may have seen the connection open, and have not queued their message yet. */
     private final AtomicInteger adding = new AtomicInteger();
 
+    private volatile @Nullable ChannelFuture lastAttempt;
     private volatile @Nullable Channel open;
     private volatile boolean closed;
 
@@ -86,6 +91,13 @@ final class RpcPeer {
     private @Nullable Channel stopping;
 
     private final ConnectPause connectPause = new ConnectPause();
+
+    /** The end of the latest pause. */
+    private @Nullable Future<?> pauseEnd;
+
+    /** Whether the present attempt is being closed to make way for another one. */
+    private boolean skipsPause;
+
     private String lastRefusal = "";
 
     /**
@@ -241,6 +253,28 @@ final class RpcPeer {
         return forgotten > 0;
     }
 
+    /** Connects now, unless the connection is open. From any thread. */
+    void redial() {
+        if (open == null && !loop.isShuttingDown()) {
+            loop.execute(this::endWaiting);
+        }
+    }
+
+    private void endWaiting() {
+        if (open != null) {
+            return;
+        }
+        connectPause.reset();
+        ChannelFuture attempt = lastAttempt;
+        if (pauseEnd != null && pauseEnd.cancel(false)) {
+            connecting.set(false);
+        } else if (attempt != null && !attempt.isDone() && attempt.channel().isRegistered()) {
+            skipsPause = true; // TCP would repeat a lost SYN only after a second.
+            attempt.channel().close();
+        }
+        connect();
+    }
+
     private void connect() {
         if (closed || connecting.get() || !connecting.compareAndSet(false, true)) {
             return;
@@ -284,6 +318,7 @@ final class RpcPeer {
                                     }
                                 })
                         .connect(address);
+        lastAttempt = attempt;
         attempt.addListener(done -> {
             if (!attempt.isSuccess()) {
                 pauseAfterFailure();
@@ -309,6 +344,12 @@ final class RpcPeer {
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // By the event loop only.
     private void pauseAfterFailure() {
+        if (skipsPause) {
+            skipsPause = false;
+            connecting.set(false);
+            connect();
+            return;
+        }
         failures += plainNext ? 0 : 1; // The same address is tried without TLS.
         pauseBeforeNextAttempt();
     }
@@ -316,7 +357,7 @@ final class RpcPeer {
     private void pauseBeforeNextAttempt() {
         long pause = connectPause.nextMillis();
         if (!loop.isShuttingDown()) {
-            loop.schedule(() -> connecting.set(false), pause, TimeUnit.MILLISECONDS);
+            pauseEnd = loop.schedule(() -> connecting.set(false), pause, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
+import dev.stator.core.wire.RelayMessage;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -252,9 +253,25 @@ public final class RpcTransport implements Transport, AutoCloseable {
      */
     private static SendOrder orderOf(Envelope envelope) {
         return switch (envelope.message()) {
-            case Message.BetweenNodes _ -> new SendOrder.Urgent();
+            case Message.BetweenNodes _, RelayMessage.Probe _, RelayMessage.ProbeAnswer _ ->
+                    new SendOrder.Urgent();
             case Message.Replication(GroupId group, var _) -> new SendOrder.InGroup(group);
             default -> new SendOrder.Any();
+        };
+    }
+
+    /**
+     * Returns the same admission, which also connects at once to each node that it admits. The
+     * node's greeting shows that it runs, and that the network has healed.
+     */
+    public RpcServer.Admission redialing(RpcServer.Admission admission) {
+        return (node, runs) -> {
+            boolean isAdmitted = admission.admit(node, runs);
+            RpcPeer peer = peers.get(node);
+            if (isAdmitted && peer != null) {
+                peer.redial();
+            }
+            return isAdmitted;
         };
     }
 

@@ -107,6 +107,28 @@ class RpcPeerTest {
         }
     }
 
+    /** Nothing is sent, so only the redial can connect. The listener closes each connection. */
+    @Test
+    void aRedialConnectsWithoutAMessageAndEndsAPause() throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            listener.setSoTimeout(30_000);
+            RpcPeer peer = peerAt((InetSocketAddress) listener.getLocalSocketAddress());
+            peer.redial();
+            try (Socket socket = listener.accept()) {
+                signal(socket, Frames.ACCEPTED);
+                socket.shutdownOutput();
+                assertThat(reported.await(30, TimeUnit.SECONDS)).isTrue();
+            }
+
+            peer.redial();
+
+            try (Socket socket = listener.accept()) {
+                assertThat(nextKind(new DataInputStream(socket.getInputStream())))
+                        .isEqualTo(Frames.WHOLE);
+            }
+        }
+    }
+
     private static int sendUntilRefused(RpcPeer peer) {
         int taken = 0;
         while (taken < 50_000 && peer.add(new byte[1], 1, new SendOrder.Any())) {

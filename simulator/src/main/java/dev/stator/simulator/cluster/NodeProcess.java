@@ -85,6 +85,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final Optional<ArchiveProcess> archive;
     private final AdminProcess admin;
     private final RouterProcess router;
+    private final RelayProcess relay;
     private final Optional<CanaryProcess> canary;
     private final List<TriggerProcess> triggers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -148,6 +149,13 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                         .map(given -> new ArchiveProcess(this, given, spool.orElseThrow()));
         this.admin = new AdminProcess(this);
         this.router = new RouterProcess(this);
+        this.relay =
+                new RelayProcess(
+                        this,
+                        node.cluster().network()::send,
+                        () -> node.cluster().versions().inForceAt(node),
+                        router::undelivered,
+                        router::disconnected);
         this.canary =
                 node.cluster()
                         .prober()
@@ -192,6 +200,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     void know(NodeList nodes) {
         shards.forEach(shard -> shard.know(nodes.nodes()));
         router.know(nodes.nodes());
+        relay.know(nodes.nodes());
         memDs.become(nodes.nodes());
         canary.ifPresent(role -> role.know(nodes.nodes()));
     }
@@ -347,6 +356,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         admin.start();
         router.start();
         triggers.forEach(TriggerProcess::start);
+        relay.know(node.known().nodes());
+        relay.start();
         canary.ifPresent(role -> role.start(node.known().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }
@@ -395,6 +406,10 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
     RouterProcess router() {
         return router;
+    }
+
+    RelayProcess relay() {
+        return relay;
     }
 
     Optional<ArchiveProcess> archive() {
@@ -476,9 +491,10 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
             if (!admits(envelope.from().node(), sender)) {
                 return;
             }
+            Envelope forRole = relay.receive(envelope);
             // A shard knows itself what to do with what comes before its start.
-            if (started || envelope.to().role() == Address.Role.STORAGE) {
-                dispatch(envelope);
+            if (forRole != null && (started || forRole.to().role() == Address.Role.STORAGE)) {
+                dispatch(forRole);
             }
         });
     }

@@ -570,6 +570,11 @@ public final class SimulatedCluster {
         }
 
         @Override
+        public @Nullable Envelope route(Envelope envelope) {
+            return node(envelope.from().node()).route(envelope);
+        }
+
+        @Override
         public void deliver(Envelope envelope, RunHistory sender) {
             SimulatedCluster.this.deliver(envelope, sender);
         }

@@ -6,6 +6,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.MetadataMessage;
+import dev.stator.core.wire.RelayMessage;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
@@ -43,6 +44,9 @@ public final class SimulatedNetwork {
     interface Receiver {
         /** A message is sent; false where the sender's transport holds it back. */
         boolean takes(Envelope envelope);
+
+        /** Returns what the sender's transport sends for a message; null if it refuses it. */
+        @Nullable Envelope route(Envelope envelope);
 
         /**
          * @param sender the run of the node that has sent it
@@ -180,9 +184,13 @@ public final class SimulatedNetwork {
     }
 
     void send(Envelope envelope) {
-        if (!receiver.takes(envelope)) {
-            return;
+        Envelope routed = receiver.takes(envelope) ? receiver.route(envelope) : null;
+        if (routed != null) {
+            carry(routed);
         }
+    }
+
+    private void carry(Envelope envelope) {
         NodeId from = envelope.from().node();
         NodeId to = envelope.to().node();
         if (from.equals(to)) {
@@ -302,6 +310,7 @@ public final class SimulatedNetwork {
         boolean call =
                 message instanceof Message.PartitionCall
                         || message instanceof AdminMessage.AdminCall
+                        || message instanceof RelayMessage
                         || message instanceof MetadataMessage.PushTables
                         || message instanceof MetadataMessage.PushPieces;
         return bug == PlantedBug.REPEAT_CALLS || !call;

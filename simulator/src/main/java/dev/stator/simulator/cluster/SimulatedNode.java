@@ -739,6 +739,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return true;
     }
 
+    @Nullable Envelope route(Envelope envelope) {
+        return process == null ? envelope : process.relay().route(envelope);
+    }
+
     boolean deliver(Envelope envelope, RunHistory sender) {
         if (process == null || !envelope.to().node().equals(id())) {
             return false;
@@ -763,7 +767,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     void disconnected(NodeId node) {
-        if (process != null) {
+        if (process != null && !process.relay().isRelayed(node)) {
             NodeProcess current = process;
             current.run(() -> current.router().disconnected(node));
         }

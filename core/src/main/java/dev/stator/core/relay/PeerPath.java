@@ -1,0 +1,141 @@
+package dev.stator.core.relay;
+
+import dev.stator.replication.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The path to one other node. A path works while answers come back over it.
+ *
+ * <pre>
+ * DIRECT       the direct link works
+ * RELAYED      a relay works, and the direct link does not, or flickers
+ * UNREACHABLE  neither works, as at first
+ * </pre>
+ *
+ * Time is counted in ticks of this process. So its own pause is one tick, and fails no path.
+ */
+final class PeerPath {
+    /** A heartbeat's answer is overdue. */
+    static final int PROBE_TICKS = 4;
+
+    /** The first probe has had the time of the longest round trip between two zones. */
+    static final int FAILED_TICKS = 6;
+
+    /** After somewhat more than a lease, nobody waits for answers over a failed path any more. */
+    static final int LOST_TICKS = 12;
+
+    /** A link that heals twice within this time flickers, and is avoided for as long again. */
+    static final int STEADY_TICKS = 100;
+
+    private static final int PROBE_EVERY_TICKS = 2;
+
+    /** The direct link, or the two links of one relay. */
+    private static final class Way {
+        private final @Nullable NodeId relay;
+        private long answeredTick;
+
+        Way(@Nullable NodeId relay, long tick) {
+            this.relay = relay;
+            this.answeredTick = tick;
+        }
+
+        boolean works(long tick) {
+            return tick - answeredTick < FAILED_TICKS;
+        }
+    }
+
+    private final Way direct = new Way(null, -FAILED_TICKS);
+    private @Nullable Way relayed;
+
+    /** Null while the node is unreachable. */
+    private @Nullable Way chosen;
+
+    /** The way that failed while it was chosen, until it answers or is given up. */
+    private @Nullable Way failed;
+
+    /** Whether a relay has answered while the direct link's answer is overdue. */
+    private boolean isBroken;
+
+    private long healedTick = -STEADY_TICKS;
+    private long relayedUntilTick;
+    private long nextProbeTick;
+    private int relaysTried;
+
+    /**
+     * @param relay null if the answer came directly
+     */
+    void answered(@Nullable NodeId relay, long tick) {
+        if (relay == null) {
+            answeredDirectly(tick);
+            return;
+        }
+        isBroken |= tick - direct.answeredTick >= PROBE_TICKS;
+        if (relayed != null && relay.equals(relayed.relay)) {
+            relayed.answeredTick = tick;
+        } else if (workingRelay(tick) == null) {
+            relayed = new Way(relay, tick);
+        }
+    }
+
+    private void answeredDirectly(long tick) {
+        direct.answeredTick = tick;
+        relaysTried = 0;
+        if (isBroken) {
+            isBroken = false;
+            relayedUntilTick = tick - healedTick < STEADY_TICKS ? tick + STEADY_TICKS : 0;
+            healedTick = tick;
+        }
+    }
+
+    /** Chooses the path by the answers so far, and returns whether it is another one. */
+    boolean choose(long tick) {
+        Way before = chosen;
+        if (workingRelay(tick) != null && (!direct.works(tick) || tick < relayedUntilTick)) {
+            chosen = relayed;
+        } else {
+            chosen = direct.works(tick) ? direct : null;
+        }
+        if (before != null && !before.works(tick)) {
+            failed = before;
+        }
+        return chosen != before;
+    }
+
+    /** Returns true once for each failed path over which no more answers are to be expected. */
+    boolean givesUp(long tick) {
+        boolean isLost = failed != null && tick - failed.answeredTick >= LOST_TICKS;
+        if (isLost || (failed != null && failed.works(tick))) {
+            failed = null;
+        }
+        return isLost;
+    }
+
+    /** Returns whether to send probes now. A link whose heartbeats are answered needs none. */
+    boolean probes(long tick) {
+        boolean isDue =
+                tick >= nextProbeTick
+                        && (tick - direct.answeredTick >= PROBE_TICKS || tick < relayedUntilTick);
+        if (isDue) {
+            nextProbeTick = tick + PROBE_EVERY_TICKS;
+        }
+        return isDue;
+    }
+
+    @Nullable NodeId workingRelay(long tick) {
+        return relayed != null && relayed.works(tick) ? relayed.relay : null;
+    }
+
+    /** Returns how many relays were tried since the direct link answered, and counts another. */
+    int tryRelay() {
+        return relaysTried++;
+    }
+
+    boolean isDirect() {
+        return chosen == direct;
+    }
+
+    /** Returns null unless the node is reached through a relay. */
+    @Nullable NodeId relay() {
+        return chosen == null ? null : chosen.relay;
+    }
+}

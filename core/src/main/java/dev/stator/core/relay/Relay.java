@@ -1,0 +1,218 @@
+package dev.stator.core.relay;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MessageCodec;
+import dev.stator.core.wire.RelayMessage;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Paths} of one process to the other nodes, and relays their messages.
+ *
+ * <p>The answers to the shards' heartbeats show that a link works in both directions. When they
+ * stay out, the process probes the node directly and through one other node after the other. The
+ * first one that brings an answer is the relay. The node at the other end misses its answers too,
+ * and finds its own relay.
+ *
+ * <p>A message is sent once, over one path, and passes one relay at most. So it can be lost or
+ * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct.
+ *
+ * <p>One thread at a time may use it.
+ */
+public final class Relay {
+    public static final long TICK_MILLIS = 100;
+
+    private final NodeId self;
+    private final Consumer<Envelope> send;
+    private final Consumer<NodeId> lost;
+    private final Map<NodeId, PeerPath> peers = new TreeMap<>();
+
+    /** Never iterated. */
+    private final Map<NodeId, String> zones = new HashMap<>();
+
+    private Paths paths = Paths.DIRECT;
+    private int level;
+    private long tick;
+
+    /**
+     * @param send sends over the direct link
+     * @param lost is told of a node that will not answer what it was sent over a failed path
+     */
+    public Relay(NodeId self, Consumer<Envelope> send, Consumer<NodeId> lost) {
+        this.self = self;
+        this.send = send;
+        this.lost = lost;
+    }
+
+    public Paths paths() {
+        return paths;
+    }
+
+    /** The cluster has these nodes from now on. */
+    public void become(List<ClusterNode> nodes) {
+        zones.clear();
+        for (ClusterNode node : nodes) {
+            zones.put(node.node(), node.zone());
+            if (!node.node().equals(self)) {
+                peers.computeIfAbsent(node.node(), _ -> new PeerPath());
+            }
+        }
+        peers.keySet().removeIf(node -> !zones.containsKey(node));
+        publish();
+    }
+
+    /** Returns whether {@link #receive} has to see a message from another node. */
+    public static boolean reads(Message message) {
+        return message instanceof RelayMessage
+                || message instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _);
+    }
+
+    /**
+     * Takes a message that it {@linkplain #reads reads}.
+     *
+     * @return what a role of this node is to get, if anything
+     * @throws MalformedEncodingException if a relayed envelope is not what a node may relay
+     */
+    public @Nullable Envelope receive(Envelope envelope) {
+        NodeId from = envelope.from().node();
+        if (!(envelope.message() instanceof RelayMessage message)) {
+            answered(from, null);
+            return envelope;
+        }
+        switch (message) {
+            case RelayMessage.Probe() -> answerProbe(from, null);
+            case RelayMessage.ProbeAnswer() -> answered(from, null);
+            case RelayMessage.RelayTo(NodeId receiver, var content) -> {
+                if (peers.containsKey(receiver)) {
+                    var relayed = new RelayMessage.RelayedFrom(from, content);
+                    send.accept(Paths.between(self, receiver, relayed));
+                }
+            }
+            case RelayMessage.RelayedFrom(NodeId sender, var content) -> {
+                return receiveRelayed(sender, from, MessageCodec.decode(content.unsafeArray()));
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Envelope receiveRelayed(NodeId sender, NodeId relay, Envelope envelope) {
+        if (!envelope.from().node().equals(sender) || !envelope.to().node().equals(self)) {
+            throw new MalformedEncodingException("a relayed message is of other nodes");
+        }
+        if (envelope.message() instanceof RelayMessage.Probe) {
+            answerProbe(sender, relay);
+        } else if (envelope.message() instanceof RelayMessage.ProbeAnswer) {
+            answered(sender, relay);
+        } else if (Paths.mayBeRelayed(envelope)) {
+            answered(sender, relay); // The sender has tried this relay in both directions.
+            return envelope;
+        } else {
+            throw new MalformedEncodingException("a message of this kind is never relayed");
+        }
+        return null;
+    }
+
+    private void answerProbe(NodeId node, @Nullable NodeId relay) {
+        sendOver(relay, node, new RelayMessage.ProbeAnswer());
+    }
+
+    private void sendOver(@Nullable NodeId relay, NodeId node, RelayMessage message) {
+        send.accept(Paths.through(relay, Paths.between(self, node, message)));
+    }
+
+    private void answered(NodeId node, @Nullable NodeId relay) {
+        PeerPath path = peers.get(node);
+        if (path != null) {
+            path.answered(relay, tick);
+            if (path.choose(tick)) {
+                publish();
+            }
+        }
+    }
+
+    /** Counts another {@link #TICK_MILLIS}. */
+    public void tick(int levelInForce) {
+        if (levelInForce < FeatureLevel.RELAYS) {
+            return;
+        }
+        tick++;
+        boolean hasChanged = level != levelInForce;
+        level = levelInForce;
+        for (PeerPath path : peers.values()) {
+            hasChanged |= path.choose(tick);
+        }
+        if (hasChanged) {
+            publish();
+        }
+        peers.forEach((node, path) -> {
+            if (path.givesUp(tick)) {
+                lost.accept(node);
+            }
+            if (path.probes(tick)) {
+                probe(node, path);
+            }
+        });
+    }
+
+    private void probe(NodeId node, PeerPath path) {
+        sendOver(null, node, new RelayMessage.Probe());
+        NodeId relay = path.workingRelay(tick);
+        if (relay == null) {
+            List<NodeId> candidates = relaysTo(node);
+            if (candidates.isEmpty()) {
+                return;
+            }
+            relay = candidates.get(Math.floorMod(path.tryRelay(), candidates.size()));
+        }
+        sendOver(relay, node, new RelayMessage.Probe());
+    }
+
+    /**
+     * Returns the nodes that answer directly. Those of a third zone come first, since a link
+     * between two zones fails for all their nodes. Each pair of nodes begins with another one.
+     */
+    private List<NodeId> relaysTo(NodeId node) {
+        List<NodeId> third = new ArrayList<>();
+        List<NodeId> others = new ArrayList<>();
+        peers.forEach((peer, path) -> {
+            if (path.isDirect() && !peer.equals(node)) {
+                (sharesZone(peer, self) || sharesZone(peer, node) ? others : third).add(peer);
+            }
+        });
+        Collections.rotate(third, Long.hashCode(self.low() + node.low()));
+        third.addAll(others);
+        return third;
+    }
+
+    private boolean sharesZone(NodeId one, NodeId other) {
+        return zones.getOrDefault(one, "").equals(zones.get(other));
+    }
+
+    private void publish() {
+        Map<NodeId, NodeId> relays = new HashMap<>();
+        Set<NodeId> unreachable = new HashSet<>();
+        peers.forEach((node, path) -> {
+            NodeId relay = path.relay();
+            if (relay != null) {
+                relays.put(node, relay);
+            } else if (!path.isDirect()) {
+                unreachable.add(node);
+            }
+        });
+        paths = level < FeatureLevel.RELAYS ? Paths.DIRECT : new Paths(relays, unreachable, level);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.stator.server.process;
+
+import dev.stator.core.relay.Paths;
+import dev.stator.core.relay.Relay;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.RelayMessage;
+import dev.stator.replication.NodeId;
+import dev.stator.server.transport.Transport;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each message over the path that the {@link Relay} has found. A router is told at once if
+ * its receiver is silent or unreachable, and can try another node.
+ *
+ * <p>Any thread may call it. Senders take no lock.
+ */
+final class RelayingTransport implements Transport {
+    private final Transport direct;
+    private final IntSupplier level;
+    private final SilentNodes silentNodes;
+    private final Callers callers;
+    private final Relay relay;
+    private volatile Paths paths = Paths.DIRECT;
+
+    /**
+     * How the routers learn of failures.
+     *
+     * @param undelivered takes a message that has not left
+     * @param lost takes a node that will not answer what it was asked
+     */
+    record Callers(Consumer<Envelope> undelivered, Consumer<NodeId> lost) {}
+
+    /**
+     * @param level supplies the feature level that is in force
+     */
+    RelayingTransport(
+            NodeId self,
+            Transport direct,
+            IntSupplier level,
+            SilentNodes silentNodes,
+            Callers callers) {
+        this.direct = direct;
+        this.level = level;
+        this.silentNodes = silentNodes;
+        this.callers = callers;
+        this.relay = new Relay(self, direct::send, callers.lost());
+    }
+
+    @Override
+    public void send(Envelope envelope) {
+        Paths present = paths;
+        NodeId to = envelope.to().node();
+        boolean isForSilent =
+                envelope.from().role() == Address.Role.ROUTER
+                        && silentNodes.isSilent(to)
+                        && !present.isRelayed(to);
+        if (isForSilent || present.refuses(envelope)) {
+            callers.undelivered().accept(envelope);
+        } else {
+            direct.send(present.route(envelope));
+        }
+    }
+
+    /** Only shards send several messages at once, and theirs are never refused. */
+    @Override
+    public void sendAll(List<Envelope> envelopes) {
+        Paths present = paths;
+        direct.sendAll(
+                present.hasRelays() ? envelopes.stream().map(present::route).toList() : envelopes);
+    }
+
+    /** Takes a message from another node, and returns what a role is to get, if anything. */
+    @Nullable Envelope receive(Envelope envelope) {
+        // A process whose shards hang still answers probes, and must count as silent.
+        if (!(envelope.message() instanceof RelayMessage)) {
+            silentNodes.heard(envelope.from().node());
+        }
+        return Relay.reads(envelope.message()) ? read(envelope) : envelope;
+    }
+
+    private synchronized @Nullable Envelope read(Envelope envelope) {
+        Envelope forRole = relay.receive(envelope);
+        paths = relay.paths();
+        return forRole;
+    }
+
+    /** Tells the routers that the direct link to a node has failed, unless they do not use it. */
+    void linkLost(NodeId node) {
+        if (!paths.isRelayed(node)) {
+            callers.lost().accept(node);
+        }
+    }
+
+    synchronized void know(List<ClusterNode> nodes) {
+        relay.become(nodes);
+        paths = relay.paths();
+    }
+
+    /** To be called every {@link Relay#TICK_MILLIS}. */
+    synchronized void tick() {
+        relay.tick(level.getAsInt());
+        paths = relay.paths();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.relay.Paths;
+import dev.stator.core.relay.Relay;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.RelayMessage;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.RareEvent;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a node's {@link Relay} between its roles and the network, as the server does. */
+final class RelayProcess {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Relay.TICK_MILLIS);
+
+    /** A refusal reaches the router in a later turn of its thread. */
+    private static final long REFUSAL_NANOS = 50_000;
+
+    private final ArchiveHost host;
+    private final IntSupplier level;
+    private final Consumer<Envelope> undelivered;
+    private final Relay relay;
+
+    /**
+     * @param level supplies the feature level that is in force
+     * @param undelivered takes a router's message that has not left
+     * @param lost takes a node that will not answer the router
+     */
+    RelayProcess(
+            ArchiveHost host,
+            Consumer<Envelope> send,
+            IntSupplier level,
+            Consumer<Envelope> undelivered,
+            Consumer<NodeId> lost) {
+        this.host = host;
+        this.level = level;
+        this.undelivered = undelivered;
+        this.relay = new Relay(host.id(), send, lost);
+    }
+
+    void start() {
+        relay.tick(level.getAsInt());
+        host.after(host.clock().realNanos(TICK_NANOS), this::start);
+    }
+
+    void know(List<ClusterNode> nodes) {
+        relay.become(nodes);
+    }
+
+    /** Returns what the network is to carry for a message; null if it is refused. */
+    @Nullable Envelope route(Envelope envelope) {
+        Paths paths = relay.paths();
+        if (paths.refuses(envelope)) {
+            host.after(REFUSAL_NANOS, () -> undelivered.accept(envelope));
+            return null;
+        }
+        return paths.route(envelope);
+    }
+
+    /** Returns what a role is to get for a message that has arrived, if anything. */
+    @Nullable Envelope receive(Envelope envelope) {
+        if (!Relay.reads(envelope.message())) {
+            return envelope;
+        }
+        Envelope forRole = relay.receive(envelope);
+        if (forRole != null && envelope.message() instanceof RelayMessage) {
+            host.simulation().happened(RareEvent.MESSAGE_RELAYED);
+        }
+        return forRole;
+    }
+
+    boolean isRelayed(NodeId node) {
+        return relay.paths().isRelayed(node);
+    }
+}
