@@ -12,6 +12,7 @@ import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.fault.GrayFailure;
 import dev.stator.simulator.fault.Nemesis;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.feature.Feature;
@@ -252,6 +253,12 @@ final class Mixture {
         archive.ifPresent(archived -> archived.startClient(vectors));
     }
 
+    /** Runs until the failure has ended. Nothing else may be wrong yet. */
+    void runGrayFailure() {
+        throttling.ifPresent(ThrottledHistory::start);
+        checkers.checkDuring(GrayFailure.draw(cluster, random.split()), cluster);
+    }
+
     void startFaults() {
         if (options.faults().contains(Fault.DAMAGE)) {
             large.ifPresent(LargeCluster::loseNode);
@@ -263,7 +270,7 @@ final class Mixture {
         }
         archive.ifPresent(ArchivedHistory::startFaults);
         upgrade.ifPresent(RollingUpgrade::start);
-        throttling.ifPresent(ThrottledHistory::start);
+        throttling.filter(_ -> !has(Feature.GRAY_FAILURE)).ifPresent(ThrottledHistory::start);
     }
 
     private boolean damagesChangeLogs() {

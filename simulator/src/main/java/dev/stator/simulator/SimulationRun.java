@@ -31,6 +31,7 @@ import java.util.Set;
  *
  * <pre>
  * START   machines are started, and tables come into being
+ * GRAY    in some histories, the links of one zone fail for long, and the other zones must serve
  * FAULTS  clients use the tables while the nemesis strikes; some clusters are upgraded meanwhile
  * CALM    no more faults; clients go on; after a while nothing may fail any more
  * QUIET   clients stop; other regions end their steps; every replica catches up
@@ -123,6 +124,9 @@ public final class SimulationRun {
     public Verdict run() {
         try {
             if (start()) {
+                if (mixture.has(Feature.GRAY_FAILURE)) {
+                    mixture.runGrayFailure();
+                }
                 runFaults();
                 runCalm();
                 stopClients();

@@ -104,7 +104,7 @@ class PlantedBugTest {
      * BacklogCatchUpTest}, those of time to live by {@link ExpiringItemsTest}, that of indexes by
      * {@code LaggingIndexTest}, those of starting nodes by {@link EntryTest}, those of the archive
      * by {@link ArchivedHistoryTest} and {@link RecoveryHistoryTest}, those of global tables by
-     * {@code GlobalHistoryTest}.
+     * {@code GlobalHistoryTest}, those of elections by {@code GrayFailureCheckerTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -128,6 +128,8 @@ class PlantedBugTest {
                 "SKIP_SWEEP",
                 "HIDE_GENESIS_FROM_STRANGERS",
                 "TELL_NO_GROUPS",
+                "GRANT_TO_DEAF_LEADER",
+                "DENY_HEARD_LEADER",
                 "PASS_THE_FENCE",
                 "PURGE_EARLY",
                 "DROP_UNCHANGED_WRITES",

@@ -5,6 +5,7 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.history.History;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
@@ -14,12 +15,15 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.fault.GrayFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** All checkers of one history, and what the cluster tells them. */
@@ -53,6 +57,7 @@ public final class Checkers implements ClusterObserver {
     private final Simulation simulation;
     private final Guarantees guarantees;
     private Consumer<StoreBatch> follower = _ -> {};
+    private Optional<GrayFailureChecker> grayFailure = Optional.empty();
     private long undecidedItems;
 
     public Checkers(Simulation simulation, Guarantees guarantees) {
@@ -144,6 +149,19 @@ public final class Checkers implements ClusterObserver {
 
     public ProgressChecker progress() {
         return progress;
+    }
+
+    /** Lets the failure run its course, and checks the cluster meanwhile. */
+    public void checkDuring(GrayFailure failure, SimulatedCluster cluster) {
+        grayFailure = Optional.of(new GrayFailureChecker(cluster, failure, violations));
+        failure.run(cluster, simulation.split());
+        grayFailure = Optional.empty();
+    }
+
+    /** A request that a router got at this time has failed for want of service. */
+    public void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
+        progress.requestFailed(kind, calledNanos, error.message());
+        grayFailure.ifPresent(it -> it.requestFailed(router, kind, calledNanos, error));
     }
 
     public IndexChecker indexes() {
@@ -265,6 +283,7 @@ public final class Checkers implements ClusterObserver {
         levels.sent(envelope);
         throttling.sent(envelope);
         policies.sent(envelope);
+        grayFailure.ifPresent(it -> it.sent(envelope));
     }
 
     @Override
@@ -277,6 +296,7 @@ public final class Checkers implements ClusterObserver {
         serving.check(node, replicas);
         roles.check(node, replicas);
         throttling.shown(replicas);
+        grayFailure.ifPresent(it -> it.shown(replicas));
     }
 
     @Override

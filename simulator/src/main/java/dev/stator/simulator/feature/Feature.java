@@ -38,6 +38,9 @@ public enum Feature {
     /** Faults while the cluster forms. Every cluster forms, also without them. */
     FORMATION(3),
 
+    /** Before all other faults, the links of one zone fail for long, and the others must serve. */
+    GRAY_FAILURE(3),
+
     /** A history of days or weeks with incidents of the archive, in place of the usual one. */
     RECOVERY(7);
 

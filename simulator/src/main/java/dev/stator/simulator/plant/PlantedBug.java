@@ -27,6 +27,8 @@ public enum PlantedBug {
     FORGET_ACCEPTED("promises name no accepted entries"),
     RECOVER_SLOT_BY_SLOT("a candidate keeps its own entries above the end of the best log"),
     RENEW_WITHDRAWN_LEASE("an answer to a heartbeat renews leases that members have given away"),
+    GRANT_TO_DEAF_LEADER("followers keep a leader that sends heartbeats and gets no answer"),
+    DENY_HEARD_LEADER("a member that is asked whether it hears a leader always says no"),
     NO_SILENCE_AFTER_RESTART("a node that restarted promises at once, whatever it had granted"),
     READ_CLOCK_ONCE_PER_BATCH(
             "what waited while a process stood still is done as if it were still then"),
@@ -134,6 +136,7 @@ public enum PlantedBug {
                     List.of(Feature.SPLITS, Feature.STREAMS);
             case SKIP_SWEEP, SKIP_INDEX_CHANGE -> List.of(Feature.INDEXES);
             case KEEP_FIRST_POLICY, COMMIT_DENIED_TRANSACTION -> List.of(Feature.POLICIES);
+            case GRANT_TO_DEAF_LEADER, DENY_HEARD_LEADER -> List.of(Feature.GRAY_FAILURE);
             case KEEP_STALE_VECTORS -> List.of(Feature.VECTORS);
             case RUN_AHEAD_OF_LEVEL -> List.of(Feature.UPGRADE, Feature.INDEXES);
             case SEND_TO_OLDER_NODE, RAISE_LEVEL_ALONE -> List.of(Feature.UPGRADE);
@@ -172,6 +175,8 @@ public enum PlantedBug {
             case FORGET_ACCEPTED -> new Rewriting.ForgetsAccepted();
             case RECOVER_SLOT_BY_SLOT -> new RecoversSlotBySlot();
             case RENEW_WITHDRAWN_LEASE -> new Rewriting.RenewsAllLeases();
+            case GRANT_TO_DEAF_LEADER -> new WrongElections.GrantsToDeafLeader();
+            case DENY_HEARD_LEADER -> new WrongElections.DeniesHeardLeader();
             case EVALUATE_ON_OLD_IMAGE -> new EvaluatesOnOldImage(gate);
             case ANSWER_UNCOMMITTED -> new AnswersUncommitted(gate);
             case FORGET_PREPARED -> new ForgetsPrepared(gate);

@@ -102,7 +102,8 @@ final class Connection {
         }
         Call call = new Call(kind, request, signed, then);
         for (int i = 0; i < nodes.size(); i++) {
-            if (nodes.get((home + i) % nodes.size()).request(call, request)) {
+            call.router = nodes.get((home + i) % nodes.size());
+            if (call.router.request(call, request)) {
                 return;
             }
         }
@@ -117,6 +118,7 @@ final class Connection {
         private final long calledNanos = workload.cluster().simulation().nowNanos();
         private final Optional<SignedRequest> signed;
         private final Consumer<End> then;
+        private SimulatedNode router = workload.cluster().nodes().getFirst();
 
         Call(String kind, ApiRequest request, Optional<SignedRequest> signed, Consumer<End> then) {
             this.kind = kind;
@@ -175,12 +177,12 @@ final class Connection {
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());
                 }
 
-                case ApiError.ServiceUnavailable(String message) -> {
-                    workload.checkers().progress().requestFailed(kind, calledNanos, message);
+                case ApiError.ServiceUnavailable _ -> {
+                    workload.checkers().requestFailed(router, kind, calledNanos, error);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());
                 }
-                case ApiError.InternalServerError(String message) -> {
-                    workload.checkers().progress().requestFailed(kind, calledNanos, message);
+                case ApiError.InternalServerError _ -> {
+                    workload.checkers().requestFailed(router, kind, calledNanos, error);
                     end(Tally.End.UNKNOWN, new End.Unknown());
                 }
                 default -> {

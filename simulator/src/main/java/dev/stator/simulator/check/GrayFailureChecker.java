@@ -1,0 +1,293 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.AdminMessage;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.fault.GrayFailure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks the cluster while one zone has a {@link GrayFailure}, and nothing else is wrong.
+ *
+ * <ul>
+ *   <li>No group is without a serving leader for longer than {@link #FAILOVER_NANOS}.
+ *   <li>From then on, no request fails at a router of a healthy zone.
+ *   <li>A leader that keeps its quorum loses its leadership only by handing it over, and does not
+ *       hand it to a zone that has no quorum.
+ *   <li>No group changes its leader again and again.
+ * </ul>
+ *
+ * <p>The manual allows three exceptions. A write that is sent over a flickering link may have an
+ * unknown outcome. A leader is elected again if a rival of its election has promised a higher
+ * ballot, and so may the writes that are under way then. Below the feature level of relays, a write
+ * over any broken link may be lost, and a single broken link may fail any request.
+ */
+public final class GrayFailureChecker {
+    public static final String NAME = "gray failure";
+
+    /** As the guarantees state it. */
+    public static final long FAILOVER_NANOS = 4_000_000_000L;
+
+    private static final long LOOK_NANOS = 100_000_000;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** A rival's inquiry was answered before the election ended, and its next step follows. */
+    private static final long RIVAL_NANOS = 500_000_000;
+
+    /** Enough for a failover, a return to the preferred leader, and two drains. */
+    private static final int CHANGES_MAX = 4;
+
+    /** Fewer members in the healthy zones belong to a group that is being created or dropped. */
+    private static final int QUORUM = 2;
+
+    private final SimulatedCluster cluster;
+    private final GrayFailure failure;
+    private final Violations violations;
+    private final long beganNanos;
+    private final boolean hasRelays;
+    private final Map<GroupId, Group> groups = new TreeMap<>();
+
+    /** When each router last sent a write over a failing link. Never iterated. */
+    private final Map<NodeId, Long> riskedNanos = new HashMap<>();
+
+    /** When a leader last began to outbid a rival. */
+    private long outbidNanos;
+
+    /** What is known of the leaders of one group. */
+    private static final class Group {
+        private Ballot served = Ballot.NONE;
+        private long servedNanos;
+        private long electedNanos;
+
+        /** The highest ballot that was prepared in an election that the group needed. */
+        private Ballot rival = Ballot.NONE;
+
+        private Ballot handedOver = Ballot.NONE;
+
+        /** The leadership that was handed to the sick zone since the last look. */
+        private Ballot handedToSick = Ballot.NONE;
+
+        private int changes;
+
+        Group(long nowNanos) {
+            this.servedNanos = nowNanos;
+        }
+    }
+
+    /** The failure begins now. */
+    GrayFailureChecker(SimulatedCluster cluster, GrayFailure failure, Violations violations) {
+        this.cluster = cluster;
+        this.failure = failure;
+        this.violations = violations;
+        this.beganNanos = nowNanos();
+        this.hasRelays = cluster.versions().isInForce(FeatureLevel.RELAYS);
+        look();
+    }
+
+    private long nowNanos() {
+        return cluster.simulation().nowNanos();
+    }
+
+    private boolean lasts() {
+        return nowNanos() - beganNanos < failure.lengthNanos();
+    }
+
+    private Group group(GroupId id) {
+        return groups.computeIfAbsent(id, _ -> new Group(nowNanos()));
+    }
+
+    private void look() {
+        if (!lasts()) {
+            return;
+        }
+        Map<GroupId, Integer> healthyMembers = new HashMap<>();
+        for (SimulatedNode node : cluster.nodes()) {
+            List<ReplicaStatus> replicas = node.replicas();
+            shown(replicas);
+            for (ReplicaStatus replica : replicas) {
+                if (!failure.isSick(node) && isMember(node, replica)) {
+                    healthyMembers.merge(replica.group(), 1, Integer::sum);
+                    checkSuccessor(node, replica.group());
+                }
+            }
+        }
+        groups.forEach((id, group) -> {
+            group.handedToSick = Ballot.NONE;
+            if (healthyMembers.getOrDefault(id, 0) < QUORUM) {
+                group.servedNanos = nowNanos();
+            } else if (nowNanos() - group.servedNanos > FAILOVER_NANOS) {
+                violated(
+                        "every partition is to be served within 4 s, but group %s has had no leader that serves for longer"
+                                .formatted(id));
+            }
+        });
+        cluster.simulation().after(LOOK_NANOS, this::look);
+    }
+
+    private static boolean isMember(SimulatedNode node, ReplicaStatus replica) {
+        return !replica.stopped()
+                && replica.configuration().all().stream()
+                        .anyMatch(it -> it.node().equals(node.id()));
+    }
+
+    /** A leader that has left its group must go, whoever is there to follow it. */
+    private void checkSuccessor(SimulatedNode member, GroupId id) {
+        Ballot handed = group(id).handedToSick;
+        if (!handed.equals(Ballot.NONE) && handed.owner().equals(member.id())) {
+            violated(
+                    "leaderships are to stay in the healthy zones, but %s hands group %s to the sick zone"
+                            .formatted(member.name(), id));
+        }
+    }
+
+    /** These replicas may have begun to serve. */
+    void shown(List<ReplicaStatus> replicas) {
+        if (!lasts()) {
+            return;
+        }
+        for (ReplicaStatus replica : replicas) {
+            if (replica.serves()) {
+                Group group = group(replica.group());
+                group.servedNanos = nowNanos();
+                if (replica.leaderBallot().isAbove(group.served)) {
+                    checkChange(replica.group(), group, replica.leaderBallot());
+                    group.served = replica.leaderBallot();
+                    group.electedNanos = nowNanos();
+                }
+            }
+        }
+    }
+
+    private boolean isToStay(Group group) {
+        return !group.served.equals(Ballot.NONE)
+                && !group.handedOver.equals(group.served)
+                && (failure.isOfOneLink() || !failure.isSick(cluster.node(group.served.owner())));
+    }
+
+    private static boolean outbids(Group group, Ballot ballot) {
+        return ballot.owner().equals(group.served.owner()) && group.rival.isAbove(group.served);
+    }
+
+    private void prepared(Group group, Ballot ballot) {
+        boolean isNeeded = !isToStay(group) || nowNanos() - group.electedNanos < RIVAL_NANOS;
+        if (outbids(group, ballot)) {
+            outbidNanos = nowNanos();
+        } else if (isNeeded && ballot.isAbove(group.rival)) {
+            group.rival = ballot;
+        }
+    }
+
+    private void checkChange(GroupId id, Group group, Ballot next) {
+        if (group.served.equals(Ballot.NONE)) {
+            return;
+        }
+        SimulatedNode former = cluster.node(group.served.owner());
+        if (isToStay(group) && !outbids(group, next)) {
+            violated(
+                    "a leader with a quorum is to stay, but group %s, which %s led in ballot %s, has elected %s in ballot %s"
+                            .formatted(
+                                    id,
+                                    former.name(),
+                                    group.served,
+                                    cluster.node(next.owner()).name(),
+                                    next));
+        } else if (++group.changes > CHANGES_MAX) {
+            violated(
+                    "leadership is to settle, but group %s has changed its leader %d times"
+                            .formatted(id, group.changes));
+        }
+    }
+
+    void sent(Envelope envelope) {
+        if (!lasts()) {
+            return;
+        }
+        SimulatedNode from = cluster.node(envelope.from().node());
+        if (envelope.message()
+                        instanceof Message.Replication(GroupId id, GroupMessage.HandedOver handed)
+                && handed.ballot().owner().equals(from.id())) {
+            handedOver(group(id), handed);
+        } else if (envelope.message()
+                instanceof Message.Replication(GroupId id, GroupMessage.Prepare prepare)) {
+            prepared(group(id), prepare.ballot());
+        } else if (isNeverRepeated(envelope.message())
+                && failure.separates(from, cluster.node(envelope.to().node()))) {
+            riskedNanos.put(from.id(), nowNanos());
+        }
+    }
+
+    private void handedOver(Group group, GroupMessage.HandedOver handed) {
+        if (handed.ballot().isAbove(group.handedOver)) {
+            group.handedOver = handed.ballot();
+            if (isKnownToBeSick()
+                    && !handed.successors().isEmpty()
+                    && failure.isSick(cluster.node(handed.successors().getFirst()))) {
+                group.handedToSick = handed.ballot();
+            }
+        }
+    }
+
+    /**
+     * A leader cannot know of a link between two others. Short cuts may miss all heartbeats, and
+     * after a long pause between two cuts the zone seems well.
+     */
+    private boolean isKnownToBeSick() {
+        long leaseMillis = cluster.setup().timing().leaseNanos() / 1_000_000;
+        return !failure.isOfOneLink()
+                && nowNanos() - beganNanos >= FAILOVER_NANOS
+                && failure.flicker().map(it -> it.cutMillis() >= leaseMillis).orElse(true);
+    }
+
+    private static boolean isNeverRepeated(Message message) {
+        return message instanceof AdminMessage.AdminCall
+                || (message instanceof Message.PartitionCall call
+                        && (call.request() instanceof PartitionRequest.Write
+                                || call.request() instanceof PartitionRequest.WriteBatch
+                                || call.request() instanceof PartitionRequest.Prepare));
+    }
+
+    /** A request that a router got at this time has failed for want of service. */
+    void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
+        if (!lasts()
+                || calledNanos - beganNanos < FAILOVER_NANOS
+                || failure.isSick(router)
+                || isAllowed(router, calledNanos, error)) {
+            return;
+        }
+        violated(
+                String.format(
+                        Locale.ROOT,
+                        "the healthy zones are to serve within 4 s, but %s, sent to %s after %.1f s, fails: %s",
+                        kind,
+                        router.name(),
+                        (calledNanos - beganNanos) / NANOS_PER_SECOND,
+                        error.message()));
+    }
+
+    private boolean isAllowed(SimulatedNode router, long calledNanos, ApiError error) {
+        boolean mayBeLost =
+                (failure.flicker().isPresent() || !hasRelays)
+                        && riskedNanos.getOrDefault(router.id(), 0L) >= calledNanos;
+        boolean isUnknown = error instanceof ApiError.InternalServerError;
+        return (isUnknown && (mayBeLost || outbidNanos >= calledNanos))
+                || (failure.isOfOneLink() && !hasRelays);
+    }
+
+    private void violated(String what) {
+        violations.add(NAME, "while " + failure + ", " + what);
+    }
+}

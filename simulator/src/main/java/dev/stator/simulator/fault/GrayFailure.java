@@ -1,0 +1,158 @@
+package dev.stator.simulator.fault;
+
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNetwork;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/**
+ * A long failure of the links of one zone, whose machines keep running (ATC'22, section 6.2).
+ *
+ * @param zone the sick one
+ * @param other the zone that the shape treats differently from the rest
+ * @param flicker empty if the links stay cut
+ */
+public record GrayFailure(
+        String zone, String other, Shape shape, Optional<Flicker> flicker, long lengthNanos) {
+    private static final long MILLIS = 1_000_000;
+    private static final long LENGTH_MILLIS_MIN = 15_000;
+    private static final long LENGTH_MILLIS_MAX = 25_000;
+    private static final int FLICKERS_ONE_IN = 2;
+    private static final double TURN_MILLIS_MIN = 50;
+    private static final double TURN_MILLIS_MAX = 4_000;
+
+    /** Which directions of a link are cut, as the sick zone sees them. */
+    private enum Loss {
+        NONE,
+        IN,
+        OUT,
+        BOTH;
+
+        boolean has(Loss direction) {
+            return this == direction || this == BOTH;
+        }
+    }
+
+    /** What is cut between the sick zone and the other zone, and between it and the rest. */
+    public enum Shape {
+        DEAF("hears no other zone", Loss.IN, Loss.IN),
+        MUTE("is heard by no other zone", Loss.OUT, Loss.OUT),
+        CUT_OFF("is cut off", Loss.BOTH, Loss.BOTH),
+        CROSSED("hears only zone %s, and is heard only by the others", Loss.OUT, Loss.IN),
+        DEAF_TO_ONE("does not hear zone %s", Loss.IN, Loss.NONE),
+        MUTE_TO_ONE("is not heard by zone %s", Loss.OUT, Loss.NONE),
+        CUT_FROM_ONE("is cut off from zone %s", Loss.BOTH, Loss.NONE);
+
+        private final String text;
+        private final Loss withOther;
+        private final Loss withRest;
+
+        Shape(String text, Loss withOther, Loss withRest) {
+            this.text = text;
+            this.withOther = withOther;
+            this.withRest = withRest;
+        }
+    }
+
+    /** The links are cut and whole in turn, each time for up to a tenth longer than this. */
+    public record Flicker(long cutMillis, long wholeMillis) {}
+
+    public static GrayFailure draw(SimulatedCluster cluster, SplittableRandom random) {
+        List<String> zones =
+                new ArrayList<>(
+                        cluster.nodes().stream().map(it -> it.place().zone()).distinct().toList());
+        return new GrayFailure(
+                zones.remove(random.nextInt(zones.size())),
+                zones.get(random.nextInt(zones.size())),
+                Shape.values()[random.nextInt(Shape.values().length)],
+                random.nextInt(FLICKERS_ONE_IN) == 0
+                        ? Optional.of(new Flicker(drawTurnMillis(random), drawTurnMillis(random)))
+                        : Optional.empty(),
+                random.nextLong(LENGTH_MILLIS_MIN, LENGTH_MILLIS_MAX) * MILLIS);
+    }
+
+    /** Each order of magnitude is as likely as another. */
+    private static long drawTurnMillis(SplittableRandom random) {
+        double factor = StrictMath.pow(TURN_MILLIS_MAX / TURN_MILLIS_MIN, random.nextDouble());
+        return Math.round(TURN_MILLIS_MIN * factor);
+    }
+
+    public boolean isSick(SimulatedNode node) {
+        return node.place().zone().equals(zone);
+    }
+
+    /** Returns whether the sick zone still exchanges messages with all zones but one. */
+    public boolean isOfOneLink() {
+        return shape.withRest == Loss.NONE;
+    }
+
+    /** Returns whether the failure takes a direction of the link between two nodes. */
+    public boolean separates(SimulatedNode one, SimulatedNode another) {
+        return cuts(one, another) || cuts(another, one);
+    }
+
+    private boolean cuts(SimulatedNode from, SimulatedNode to) {
+        if (isSick(from) == isSick(to)) {
+            return false;
+        }
+        return isSick(from) ? lossWith(to).has(Loss.OUT) : lossWith(from).has(Loss.IN);
+    }
+
+    private Loss lossWith(SimulatedNode healthy) {
+        return healthy.place().zone().equals(other) ? shape.withOther : shape.withRest;
+    }
+
+    /** Runs the simulation for the length of the failure, and leaves all links whole. */
+    public void run(SimulatedCluster cluster, SplittableRandom random) {
+        Simulation simulation = cluster.simulation();
+        simulation.note(toString());
+        simulation.happened(flicker.isPresent() ? RareEvent.ZONE_FLICKERS : RareEvent.ZONE_SICK);
+        long endNanos = simulation.nowNanos() + lengthNanos;
+        while (simulation.nowNanos() < endNanos && !simulation.stopped()) {
+            SimulatedNetwork.Cut cut = cut(cluster);
+            runTurn(simulation, flicker.map(Flicker::cutMillis), endNanos, random);
+            cut.mend();
+            runTurn(simulation, flicker.map(Flicker::wholeMillis), endNanos, random);
+        }
+        simulation.note("zone " + zone + " is well again");
+    }
+
+    private static void runTurn(
+            Simulation simulation, Optional<Long> millis, long endNanos, SplittableRandom random) {
+        long untilNanos =
+                millis.map(it -> it * MILLIS + random.nextLong(it * MILLIS / 10))
+                        .map(nanos -> simulation.nowNanos() + nanos)
+                        .orElse(endNanos);
+        simulation.runUntil(Math.min(untilNanos, endNanos));
+    }
+
+    /** Also cuts the machines that may join meanwhile. */
+    private SimulatedNetwork.Cut cut(SimulatedCluster cluster) {
+        List<SimulatedNode> machines = new ArrayList<>(cluster.nodes());
+        machines.addAll(cluster.apart());
+        SimulatedNetwork.Cut cut = cluster.network().cut();
+        for (SimulatedNode from : machines) {
+            machines.stream()
+                    .filter(to -> cuts(from, to))
+                    .forEach(to -> cut.link(from.id(), to.id()));
+        }
+        return cut;
+    }
+
+    @Override
+    public String toString() {
+        return "zone "
+                + zone
+                + " "
+                + shape.text.replace("%s", other)
+                + flicker.map(it ->
+                                " for %d ms at a time, %d ms apart"
+                                        .formatted(it.cutMillis(), it.wholeMillis()))
+                        .orElse("");
+    }
+}
