@@ -24,6 +24,11 @@ import org.junit.jupiter.api.Test;
 class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<String> opened = new ArrayList<>();
+
+    /** The next answers, after which the list is the same each time. */
+    private final Deque<StreamDescription> pages = new ArrayDeque<>();
+
+    private boolean hasEnded;
     private final List<Long> losses = new ArrayList<>();
     private List<Shard> listed = List.of(shard(1, 301), shard(2, 501));
 
@@ -83,6 +88,48 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
         assertThat(opened).containsExactly(id(2, 1), id(2, 2));
     }
 
+    private static StreamDescription page(
+            StreamDescription.Status status, List<Shard> shards, boolean isLast) {
+        return new StreamDescription(
+                new ListStreamsResponse.Stream("", "", ""),
+                new StreamDescription.Settings(status, StreamViewType.KEYS_ONLY, 0),
+                List.of(),
+                shards,
+                isLast ? Optional.empty() : Optional.of(shards.getLast().shardId()));
+    }
+
+    /** The pages that were read while it was enabled may lack a shard. */
+    @Test
+    void aStreamEndsOnlyByAListThatBeganAfterItWasDisabled() {
+        pages.add(page(StreamDescription.Status.ENABLED, List.of(shard(1, 301)), false));
+        pages.add(page(StreamDescription.Status.DISABLED, List.of(shard(2, 501)), true));
+        listed =
+                List.of(
+                        shard(1, 301),
+                        shard(2, 501),
+                        new Shard(
+                                id(4, 1),
+                                Optional.of(id(3, 1)),
+                                "1%020d".formatted(401),
+                                Optional.empty()),
+                        new Shard(
+                                id(4, 2),
+                                Optional.of(id(3, 2)),
+                                "1%020d".formatted(601),
+                                Optional.empty()));
+        new StreamFollower(
+                        this,
+                        this,
+                        List.of(Cursor.at(id(3, 1), Cursor.END), Cursor.at(id(3, 2), Cursor.END)),
+                        false)
+                .start();
+        runTasks();
+
+        assertThat(hasEnded).isFalse();
+        assertThat(opened).containsExactly(id(4, 1), id(4, 2));
+        assertThat(losses).isEmpty();
+    }
+
     private void runTasks() {
         for (int i = 0; i < 100 && !tasks.isEmpty(); i++) {
             tasks.remove().run();
@@ -93,13 +140,9 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
     @Override
     public void run(ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
         StreamDescription stream =
-                new StreamDescription(
-                        new ListStreamsResponse.Stream("", "", ""),
-                        new StreamDescription.Settings(
-                                StreamDescription.Status.ENABLED, StreamViewType.KEYS_ONLY, 0),
-                        List.of(),
-                        listed,
-                        Optional.empty());
+                pages.isEmpty()
+                        ? page(StreamDescription.Status.ENABLED, listed, true)
+                        : pages.remove();
         tasks.add(() -> answered.accept(new DescribeStreamResponse(stream)));
     }
 
@@ -132,7 +175,9 @@ class StreamFollowerTest implements StreamSource, StreamFollower.Sink {
     public void listed() {}
 
     @Override
-    public void ended() {}
+    public void ended() {
+        hasEnded = true;
+    }
 
     @Override
     public void failed(ApiError error) {}

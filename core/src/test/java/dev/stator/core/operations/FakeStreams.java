@@ -203,6 +203,13 @@ final class FakeStreams {
                 : answer;
     }
 
+    /** Returns the end of each partition's log, by its group. */
+    Map<Long, Long> lastLsns() {
+        Map<Long, Long> lsns = new TreeMap<>();
+        partitions.forEach((group, partition) -> lsns.put(group, partition.lastLsn()));
+        return lsns;
+    }
+
     /** Later changes are so much younger. */
     void pass(long millis) {
         partitions.values().forEach(partition -> partition.nowMillis += millis);

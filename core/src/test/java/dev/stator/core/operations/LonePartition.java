@@ -4,6 +4,9 @@ import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost.Caller;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
 import dev.stator.core.partition.PlainPartitionHost;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
@@ -103,6 +106,10 @@ final class LonePartition implements PlainPartitionHost {
         while (!agenda.isEmpty()) {
             agenda.removeFirst().run();
         }
+    }
+
+    long lastLsn() {
+        return lastLsn;
     }
 
     /** Loses the log. */

@@ -12,6 +12,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.queries.QueryRequest;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.core.triggers.FailureDestination;
 import dev.stator.core.triggers.FunctionPort;
@@ -37,9 +38,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,8 +73,18 @@ abstract class TriggerFixture {
     int filterSteps;
     int encodings;
     Predicate<ApiRequest> fails = _ -> false;
+    LongSupplier requestMillis = () -> 1;
+    LongSupplier storeMillis = () -> 1;
+    LongSupplier answerMillis = () -> 0;
+
+    /**
+     * Whether a request fails at once, and is served all the same, even if its process has died.
+     */
+    BooleanSupplier timesOut = () -> false;
+
     long memoryBytes = 32 << 20;
     int featureLevel = FeatureLevel.HIGHEST;
+    Observer observer = new Observer() {};
 
     /** The requests of all consumers. */
     final List<ApiRequest> requests = new ArrayList<>();
@@ -88,6 +101,19 @@ abstract class TriggerFixture {
     private int starts;
 
     record Event(Mapping mapping, List<Integer> numbers, Host host) {}
+
+    /** Is told what the processes do, at the moment at which they do it. */
+    interface Observer {
+        default void read(Host host, Mapping mapping, int number) {}
+
+        default void called(Event event) {}
+
+        default void reported(Mapping mapping, FailedBatch batch) {}
+
+        default void warned(Host host, String message) {}
+
+        default void served(ApiRequest request) {}
+    }
 
     /** The settings of a mapping, which begin as Lambda's defaults. */
     static final class Settings {
@@ -140,6 +166,18 @@ abstract class TriggerFixture {
         boolean isAlive = true;
         boolean isCutOff;
         boolean knowsFunctions = true;
+        Predicate<ApiRequest> misses = _ -> false;
+
+        /** The tasks of a frozen process run when it thaws. */
+        private final List<Runnable> frozen = new ArrayList<>();
+
+        private boolean isFrozen;
+
+        void freeze(boolean freezes) {
+            isFrozen = freezes;
+            frozen.forEach(task -> after(0, task));
+            frozen.clear();
+        }
 
         void stop() {
             consumer.stop(() -> isAlive = false);
@@ -160,7 +198,9 @@ abstract class TriggerFixture {
             agenda.after(
                     delayNanos,
                     () -> {
-                        if (isAlive) {
+                        if (isFrozen) {
+                            frozen.add(task);
+                        } else if (isAlive) {
                             task.run();
                         }
                     });
@@ -179,6 +219,7 @@ abstract class TriggerFixture {
         @Override
         public void warn(String message) {
             warnings.add(message);
+            observer.warned(this, message);
         }
 
         @Override
@@ -188,20 +229,36 @@ abstract class TriggerFixture {
                 Consumer<ApiResponse> answered,
                 Consumer<ApiError> failed) {
             requests.add(request);
-            if (isCutOff || fails.test(request)) {
+            if (isCutOff || fails.test(request) || misses.test(request)) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+            } else if (timesOut.getAsBoolean()) {
+                after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+                agenda.after(
+                        requestMillis.getAsLong() * MILLI,
+                        () -> serve(accountId, request, _ -> {}, _ -> {}));
             } else {
                 after(
-                        MILLI,
-                        () -> {
-                            cluster.caller =
-                                    accountId.equals(SystemAccount.ID)
-                                            ? FakeCluster.ACCOUNT
-                                            : accountId;
-                            runNow(request, answered, failed);
-                            cluster.caller = FakeCluster.ACCOUNT;
-                        });
+                        requestMillis.getAsLong() * MILLI,
+                        () -> serve(accountId, request, delayed(answered), delayed(failed)));
             }
+        }
+
+        private <T> Consumer<T> delayed(Consumer<T> then) {
+            long millis = answerMillis.getAsLong();
+            return millis == 0
+                    ? then
+                    : outcome -> after(millis * MILLI, () -> then.accept(outcome));
+        }
+
+        private void serve(
+                String accountId,
+                ApiRequest request,
+                Consumer<ApiResponse> answered,
+                Consumer<ApiError> failed) {
+            cluster.caller = accountId.equals(SystemAccount.ID) ? FakeCluster.ACCOUNT : accountId;
+            runNow(request, answered, failed);
+            cluster.caller = FakeCluster.ACCOUNT;
+            observer.served(request);
         }
 
         @Override
@@ -227,10 +284,9 @@ abstract class TriggerFixture {
                     sequenceNumbers.put(number, record.change().sequenceNumber());
                     int bytes = bytesOf.applyAsInt(number);
                     String text = number + " ".repeat(bytes);
+                    observer.read(Host.this, mapping, number);
                     return Optional.of(Bytes.copyOf(text.getBytes(UTF_8), 0, bytes))
-                            .filter(_ ->
-                                    number % 2 == 1
-                                            || mapping.settings().filterPatterns().isEmpty());
+                            .filter(_ -> passes(mapping.settings(), number));
                 }
             };
         }
@@ -244,6 +300,7 @@ abstract class TriggerFixture {
         public Runnable invoke(
                 Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then) {
             Event event = new Event(mapping, numbersOf(records), this);
+            observer.called(event);
             boolean[] isSending = {true};
             after(
                     sendMillis.apply(event) * MILLI,
@@ -267,10 +324,15 @@ abstract class TriggerFixture {
         @Override
         public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
             Optional<String> failure = reachesBucket ? bucketFailure : Optional.of("unreachable");
-            if (failure.isEmpty()) {
-                bucket.add(batch);
-            }
-            after(MILLI, () -> then.accept(failure));
+            after(
+                    storeMillis.getAsLong() * MILLI,
+                    () -> {
+                        if (failure.isEmpty()) {
+                            bucket.add(batch);
+                            observer.reported(mapping, batch);
+                        }
+                        then.accept(failure);
+                    });
         }
     }
 
@@ -285,6 +347,16 @@ abstract class TriggerFixture {
             case FakeCluster.Ending.Answer(ApiResponse response) -> answered.accept(response);
             case FakeCluster.Ending.Failure(ApiError error) -> failed.accept(error);
         }
+    }
+
+    static boolean listsMappings(ApiRequest request) {
+        return request instanceof QueryRequest && request.toString().contains("mappings");
+    }
+
+    /** The filter patterns are "odd" and "even". */
+    static boolean passes(MappingSettings settings, int number) {
+        return settings.filterPatterns().isEmpty()
+                || settings.filterPatterns().contains(number % 2 == 1 ? "odd" : "even");
     }
 
     static List<Integer> numbersOf(List<Bytes> records) {
@@ -372,8 +444,12 @@ abstract class TriggerFixture {
 
     /** Gives a mapping the current settings. */
     void update(String uuid, StoredMapping.State state) {
+        update(uuid, settings.build(), state);
+    }
+
+    void update(String uuid, MappingSettings next, StoredMapping.State state) {
         StoredMapping before = find(uuid).orElseThrow();
-        save(Optional.of(before), before.revised(settings.build(), state, 0));
+        save(Optional.of(before), before.revised(next, state, 0));
     }
 
     private void save(Optional<StoredMapping> before, StoredMapping after) {

@@ -1,0 +1,348 @@
+package dev.stator.core.operations;
+
+import dev.stator.core.consumer.ConsumerTable;
+import dev.stator.core.consumer.Cursor;
+import dev.stator.core.operations.TriggerFixture.Event;
+import dev.stator.core.operations.TriggerFixture.Host;
+import dev.stator.core.operations.items.UpdateItemRequest;
+import dev.stator.core.operations.streams.StreamPositions;
+import dev.stator.core.triggers.FunctionPort.FailedBatch;
+import dev.stator.core.triggers.Mapping;
+import dev.stator.core.triggers.MappingProgress;
+import dev.stator.core.triggers.MappingSettings;
+import dev.stator.core.triggers.MappingStore;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Judges each effect of one mapping by the settings that were confirmed at its time. A revision is
+ * confirmed once the mapping's State shows it as applied.
+ *
+ * <p>A record is <i>settled</i> once the function has taken it, or once a revision that is not
+ * older than the confirmed one has filtered it out or given it up. What a deposed process decides
+ * by an older revision settles nothing. No saved cursor may pass a record that is neither settled
+ * nor counted as trimmed.
+ */
+final class DeliveryChecker implements TriggerFixture.Observer {
+    private static final Pattern GIVEN_UP =
+            Pattern.compile("gave up \\d+ records of (\\S+), from (\\d+) to (\\d+)");
+
+    private final TriggerFixture fixture;
+    private final String uuid;
+    private final List<Written> written = new ArrayList<>();
+
+    /** The first revision comes first. */
+    private final List<MappingSettings> revisions = new ArrayList<>();
+
+    private final Map<Host, Mapping> lastRead = new HashMap<>();
+    private MappingProgress saved = MappingProgress.NONE;
+
+    /** Whether the starting position is fixed, so that each new record is owed. */
+    private boolean hasStarted;
+
+    private static final class Written {
+        final int number;
+        final String key;
+        final long group;
+        final long lsn;
+        final long atMillis;
+        final Map<Long, Integer> failuresByRevision = new HashMap<>();
+        boolean isSettled;
+        boolean isTrimmed;
+        boolean isBeforeStart;
+
+        Written(int number, String key, long group, long lsn, long atMillis) {
+            this.number = number;
+            this.key = key;
+            this.group = group;
+            this.lsn = lsn;
+            this.atMillis = atMillis;
+        }
+
+        @Override
+        public String toString() {
+            return "record %d (key %s, group %d, LSN %d)".formatted(number, key, group, lsn);
+        }
+    }
+
+    DeliveryChecker(TriggerFixture fixture, String uuid) {
+        this.fixture = fixture;
+        this.uuid = uuid;
+    }
+
+    // ---- What clients and the function do
+
+    void revised(MappingSettings settings) {
+        revisions.add(settings);
+    }
+
+    void put(String key) {
+        Map<Long, Long> before = fixture.cluster.streams.lastLsns();
+        fixture.put(key);
+        Map.Entry<Long, Long> end =
+                fixture.cluster.streams.lastLsns().entrySet().stream()
+                        .filter(each -> !each.getValue().equals(before.get(each.getKey())))
+                        .findFirst()
+                        .orElseThrow();
+        Written record =
+                new Written(
+                        written.size() + 1,
+                        key,
+                        end.getKey(),
+                        end.getValue(),
+                        fixture.cluster.nowMillis);
+        record.isSettled = startsAtLatest() && !hasStarted;
+        record.isBeforeStart =
+                startsAtLatest() && revisions.stream().noneMatch(MappingSettings::isEnabled);
+        written.add(record);
+    }
+
+    /** Records that are trimmed before the starting position is fixed would not be counted. */
+    void trimIfStarted() {
+        if (hasStarted) {
+            fixture.cluster.streams.trim();
+            written.forEach(record -> record.isTrimmed = true);
+        }
+    }
+
+    /** The function has taken so many records of a call, and has failed on the rest. */
+    void processed(Event event, int taken) {
+        List<Written> batch = recordsOf(event.numbers());
+        batch.subList(0, taken).forEach(record -> record.isSettled = true);
+        batch.subList(taken, batch.size())
+                .forEach(record ->
+                        record.failuresByRevision.merge(
+                                event.mapping().revision(), 1, Integer::sum));
+    }
+
+    // ---- What the processes do
+
+    @Override
+    public void read(Host host, Mapping mapping, int number) {
+        lastRead.put(host, mapping);
+        if (isInForce(mapping) && !TriggerFixture.passes(settingsOf(mapping), number)) {
+            written.get(number - 1).isSettled = true;
+        }
+    }
+
+    @Override
+    public void called(Event event) {
+        MappingSettings settings = settingsOf(event.mapping());
+        check(
+                isInForce(event.mapping()),
+                "a call begins by a revision that is disabled or replaced",
+                event);
+        check(
+                event.numbers().size() <= settings.batchSize(),
+                "a batch exceeds the batch size",
+                event);
+        Set<Written> earlier = new HashSet<>();
+        for (Written record : recordsOf(event.numbers())) {
+            check(
+                    !record.isBeforeStart,
+                    "LATEST delivers a record from before the mapping was enabled",
+                    record);
+            // Ages are taken in whole seconds.
+            check(
+                    !isOlder(record, settings.recordAgeSecondsMax(), 1_000),
+                    "a record is delivered beyond its maximum age",
+                    record);
+            check(
+                    TriggerFixture.passes(settings, record.number),
+                    "the filter is not applied",
+                    record);
+            for (Written other : written.subList(0, record.number - 1)) {
+                if (other.key.equals(record.key) && isOwed(other) && !earlier.contains(other)) {
+                    check(
+                            false,
+                            "an item's records are out of order",
+                            record + " overtakes " + other);
+                }
+            }
+            earlier.add(record);
+        }
+    }
+
+    @Override
+    public void reported(Mapping mapping, FailedBatch batch) {
+        check(
+                settingsOf(mapping).failureDestination().isPresent(),
+                "a batch is reported without a destination",
+                mapping);
+        boolean isForAge = batch.reason() == FailedBatch.Reason.RECORD_AGE_EXCEEDED;
+        check(
+                isForAge || !settingsOf(mapping).bisects() || batch.records().size() == 1,
+                "a batch is given up that was not bisected",
+                mapping);
+        for (Written record : recordsOf(TriggerFixture.numbersOf(batch.records()))) {
+            check(
+                    isForAge ? isTooOld(record, mapping) : hasNoRetry(record, mapping),
+                    "a record is given up too early for " + batch.reason(),
+                    record);
+            record.isSettled |= isInForce(mapping);
+        }
+    }
+
+    /** Only the log tells of discarded records. The range may include those of other lanes. */
+    @Override
+    public void warned(Host host, String message) {
+        Matcher range = GIVEN_UP.matcher(message);
+        Mapping mapping = lastRead.get(host);
+        if (!range.find()
+                || mapping == null
+                || !isInForce(mapping)
+                || settingsOf(mapping).failureDestination().isPresent()) {
+            return;
+        }
+        for (Written record : written) {
+            record.isSettled |=
+                    record.group == StreamPositions.shardName(range.group(1)).groupId()
+                            && record.lsn >= StreamPositions.ofNumber(range.group(2))
+                            && record.lsn <= StreamPositions.ofNumber(range.group(3))
+                            && (isTooOld(record, mapping) || hasNoRetry(record, mapping));
+        }
+    }
+
+    @Override
+    public void served(ApiRequest request) {
+        ConsumerTable.ItemKey key = MappingStore.key(FakeCluster.ACCOUNT, uuid);
+        if (request instanceof UpdateItemRequest write
+                && ConsumerTable.ItemKey.of(write.key()).equals(key)) {
+            MappingProgress next = fixture.find(uuid).orElseThrow().progress();
+            check(
+                    next.appliedRevision() >= saved.appliedRevision()
+                            && next.delivered() >= saved.delivered()
+                            && next.givenUp() >= saved.givenUp()
+                            && next.trimmed() >= saved.trimmed(),
+                    "the saved progress goes back",
+                    next);
+            saved = next;
+            hasStarted |=
+                    saved.appliedRevision() > 0
+                            && (!startsAtLatest()
+                                    || revisions
+                                            .get((int) saved.appliedRevision() - 1)
+                                            .isEnabled());
+            fixture.table.get(
+                    key,
+                    item -> checkCursors(item.orElseThrow()),
+                    error -> check(false, "the mapping cannot be read", error));
+        }
+    }
+
+    private void checkCursors(Item item) {
+        long lost = 0;
+        for (Cursor cursor : cursorsIn(item)) {
+            long group = StreamPositions.shardName(cursor.shardId()).groupId();
+            long lsn = Math.min(cursor.lowestLsn(), cursor.endLsn());
+            for (Written record : written) {
+                if (record.group == group && record.lsn <= lsn && !record.isSettled) {
+                    check(
+                            record.isTrimmed,
+                            "a saved cursor has passed a record that is still owed",
+                            record + ", " + cursor);
+                    lost++;
+                }
+            }
+        }
+        check(
+                lost <= saved.trimmed(),
+                "the saved cursors have passed more trimmed records than are counted",
+                lost);
+    }
+
+    private static List<Cursor> cursorsIn(Item item) {
+        List<Cursor> cursors = new ArrayList<>();
+        if (item.get("checkpoint") instanceof AttributeValue.B(Bytes bytes)) {
+            // The format and the totals come first.
+            BinaryReader reader = new BinaryReader(bytes);
+            var _ =
+                    List.of(
+                            reader.readByte(),
+                            reader.readVarint(),
+                            reader.readVarint(),
+                            reader.readString(),
+                            reader.readZigzag(),
+                            reader.readVarint(),
+                            reader.readVarint());
+            while (reader.remaining() > 0) {
+                cursors.add(Cursor.read(reader));
+            }
+        }
+        return cursors;
+    }
+
+    /**
+     * Returns what is left to do; nothing once the last revision is confirmed and all is settled.
+     */
+    List<String> unfinished() {
+        List<String> left = new ArrayList<>();
+        written.stream()
+                .filter(DeliveryChecker::isOwed)
+                .forEach(record -> left.add(record + " is owed"));
+        if (saved.appliedRevision() < revisions.size()) {
+            left.add("the last revision is not confirmed");
+        }
+        if (written.stream().filter(record -> !record.isSettled).count() > saved.trimmed()) {
+            left.add("lost records are not counted");
+        }
+        return left;
+    }
+
+    private static boolean isOwed(Written record) {
+        return !record.isSettled && !record.isTrimmed;
+    }
+
+    private boolean startsAtLatest() {
+        return fixture.settings.start == Mapping.StartingPosition.LATEST;
+    }
+
+    private MappingSettings settingsOf(Mapping mapping) {
+        MappingSettings given = revisions.get((int) mapping.revision() - 1);
+        check(
+                given.equals(mapping.settings()),
+                "a process has other settings than the client gave",
+                mapping);
+        return given;
+    }
+
+    private boolean isInForce(Mapping mapping) {
+        return mapping.revision() >= saved.appliedRevision() && settingsOf(mapping).isEnabled();
+    }
+
+    private boolean isTooOld(Written record, Mapping mapping) {
+        return isOlder(record, settingsOf(mapping).recordAgeSecondsMax(), 0);
+    }
+
+    private boolean isOlder(Written record, int seconds, long marginMillis) {
+        return seconds != MappingSettings.UNLIMITED
+                && fixture.cluster.nowMillis - record.atMillis > seconds * 1_000L + marginMillis;
+    }
+
+    private boolean hasNoRetry(Written record, Mapping mapping) {
+        int retries = settingsOf(mapping).retriesMax();
+        return retries != MappingSettings.UNLIMITED
+                && record.failuresByRevision.getOrDefault(mapping.revision(), 0) > retries;
+    }
+
+    private List<Written> recordsOf(List<Integer> numbers) {
+        return numbers.stream().map(number -> written.get(number - 1)).toList();
+    }
+
+    private void check(boolean holds, String violation, Object subject) {
+        if (!holds) {
+            throw new AssertionError(
+                    "%s: %s. The mapping has saved %s".formatted(violation, subject, saved));
+        }
+    }
+}
