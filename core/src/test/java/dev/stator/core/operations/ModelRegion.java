@@ -13,6 +13,7 @@ import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.core.operations.streams.GetRecordsRequest;
 import dev.stator.core.operations.streams.GetShardIteratorRequest;
 import dev.stator.core.wire.DerivedCodec;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GlobalTableState;
 import dev.stator.core.wire.KeyVersion;
 import dev.stator.core.wire.PeerAnswer;
@@ -34,6 +35,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,7 +53,12 @@ final class ModelRegion {
     /** The replicated writes that have changed an item, in order. */
     final List<VersionedItem> applied = new ArrayList<>();
 
+    /** The replicas whose versions the table was told to keep no longer. */
+    final List<String> released = new ArrayList<>();
+
     GlobalTable global;
+    GlobalTable.Former former = GlobalTable.Former.NONE;
+    int featureLevel = FeatureLevel.GLOBAL_TABLES;
     ModelStream stream = new ModelStream(3);
     FakeCluster hidden = newCluster();
     boolean exists = true;
@@ -60,6 +67,9 @@ final class ModelRegion {
     long purgedMicros;
 
     private final TableDescriptor table;
+
+    /** The terms that each peer had when it last introduced itself. */
+    private final Map<String, ReplicaProgress> admitted = new TreeMap<>();
 
     /** The directories of a region at one moment. */
     record Copy(
@@ -98,6 +108,7 @@ final class ModelRegion {
         items.clear();
         items.putAll(copy.items());
         global = copy.global();
+        admitted.clear();
         stream = copy.stream().copy();
         hidden = newCluster();
         hiddenTable().create(() -> {}, _ -> {});
@@ -146,7 +157,12 @@ final class ModelRegion {
     private TableDescriptor descriptor() {
         TableSettings.Stream enabled =
                 new TableSettings.Stream(true, StreamViewType.KEYS_ONLY, ModelStream.NAME.label());
-        return table.withSettings(table.settings().withStream(enabled).withGlobal(global));
+        GlobalTable shown =
+                featureLevel < FeatureLevel.FAILBACK
+                        ? global
+                        : global.withIntent(GlobalTable.Intent.NONE);
+        return table.withSettings(
+                table.settings().withStream(enabled).withGlobal(shown).withFormer(former));
     }
 
     ApiResponse run(ApiRequest request) {
@@ -166,6 +182,13 @@ final class ModelRegion {
             case ChangeReplicasRequest change -> {
                 if (change.change() instanceof ReplicaChange.Round(long round)) {
                     global = global.withRound(Math.max(round, global.round()));
+                } else if (change.change() instanceof ReplicaChange.Release(String id)) {
+                    released.add(id);
+                    former =
+                            former.withRemovals(
+                                    former.removals().stream()
+                                            .filter(it -> !it.id().equals(id))
+                                            .toList());
                 }
                 yield new ChangeReplicasRequest.Response(descriptor());
             }
@@ -178,7 +201,10 @@ final class ModelRegion {
         };
     }
 
-    PeerAnswer serve(PeerCall<?> call) {
+    /**
+     * @param calledBack the cluster that answers at the endpoint of the caller's region
+     */
+    PeerAnswer serve(PeerCall<?> call, ModelRegion calledBack) {
         boolean isKnown = exists && global.replicaWith(call.target().fromReplicaId()).isPresent();
         if (call instanceof PeerCall.Control) {
             return isKnown
@@ -188,12 +214,31 @@ final class ModelRegion {
         if (!isKnown) {
             throw new ApiException(new ApiError.ResourceNotFound("no such replica"));
         }
+        if (call instanceof PeerCall.Introduce introduce) {
+            return admit(introduce, calledBack.progress());
+        }
         if (call instanceof PeerCall.ApplyWrites writes) {
             return apply(writes);
         }
         ReadItemsRequest.ItemsPage page = page(((PeerCall.ListVersions) call).range());
         return new PeerAnswer.Versions(
                 page.items().stream().map(VersionedItem::keyVersion).toList(), page.next());
+    }
+
+    private PeerAnswer admit(PeerCall.Introduce call, ReplicaProgress actual) {
+        String peer = call.target().fromReplicaId();
+        if (!actual.continues(ReplicaProgress.NONE.withTerms(call.terms()))) {
+            return new PeerAnswer.Admission(PeerAnswer.Verdict.DUPLICATE, 0);
+        }
+        if (actual.terms().getLast().id() != call.terms().getLast().id()) {
+            throw new ApiException(new ApiError.ServiceUnavailable("a later term has begun"));
+        }
+        if (!actual.continues(admitted.getOrDefault(peer, ReplicaProgress.NONE))
+                && !call.knowsRestore()) {
+            return new PeerAnswer.Admission(PeerAnswer.Verdict.RESTORED, progress().epoch());
+        }
+        admitted.put(peer, actual);
+        return new PeerAnswer.Admission(PeerAnswer.Verdict.ADMITTED, 0);
     }
 
     private PeerAnswer apply(PeerCall.ApplyWrites writes) {

@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The logs and shards of a table in memory. New shards are listed only when the test says so. */
 final class ModelStream {
@@ -33,6 +35,7 @@ final class ModelStream {
 
     private final List<Log> logs = new ArrayList<>();
     private final List<Shard> shards = new ArrayList<>();
+    private final Set<String> expired = new TreeSet<>();
     private int listed;
 
     private static final class Log {
@@ -110,6 +113,14 @@ final class ModelStream {
         }
     }
 
+    /** The shards that have ended leave the stream, and their successors are listed. */
+    void expireEndedShards() {
+        shards.stream()
+                .filter(shard -> shard.until != OPEN)
+                .forEach(shard -> expired.add(shard.id()));
+        list();
+    }
+
     void list() {
         listed = shards.size();
     }
@@ -145,6 +156,9 @@ final class ModelStream {
     DescribeStreamResponse describe() {
         List<StreamDescription.Shard> all = new ArrayList<>();
         for (Shard shard : shards.subList(0, listed)) {
+            if (expired.contains(shard.id())) {
+                continue;
+            }
             String first = "1%020d".formatted(shard.since + 1);
             all.add(new StreamDescription.Shard(shard.id(), shard.parent, first, Optional.empty()));
         }

@@ -64,6 +64,7 @@ abstract class ReplicatorFixture {
     LongSupplier linkMillis = () -> 10;
     LongSupplier localMillis = () -> 1;
     long roundMillis = Replicator.Timing.DEFAULT.roundMillis();
+    int featureLevel = FeatureLevel.GLOBAL_TABLES;
     long memoryBytes = 16 << 20;
     long mostHeldBytes;
 
@@ -147,7 +148,7 @@ abstract class ReplicatorFixture {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.GLOBAL_TABLES;
+            return region.featureLevel;
         }
 
         @Override
@@ -212,7 +213,8 @@ abstract class ReplicatorFixture {
                 after((hangs.test(made) ? 10_000 : 1) * MILLI, () -> failed.accept(cutError));
                 return;
             }
-            Supplier<R> serve = () -> call.answerType().cast(region(to).serve(call));
+            Supplier<R> serve =
+                    () -> call.answerType().cast(region(to).serve(call, region(region.name)));
             agenda.after(
                     linkMillis.getAsLong() * MILLI,
                     () -> after(linkMillis.getAsLong() * MILLI, outcome(serve, answered, failed)));
@@ -256,6 +258,7 @@ abstract class ReplicatorFixture {
                         .toList();
         for (String name : names) {
             regions.put(name, new ModelRegion(new GlobalTable(name, 1, 0, replicas)));
+            region(name).featureLevel = featureLevel;
         }
     }
 

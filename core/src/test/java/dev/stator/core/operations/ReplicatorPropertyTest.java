@@ -2,87 +2,191 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.VersionedItem;
+import dev.stator.model.table.GlobalTable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three regions write the same keys, while links are cut, processes die and shards end. */
+/**
+ * Regions write the same keys, while links are cut, processes die and shards end. Meanwhile one
+ * region is removed, another is added, and the feature level rises. Each region learns of such a
+ * change at a time of its own.
+ */
 class ReplicatorPropertyTest extends ReplicatorFixture {
-    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final int STEPS = 1_200;
+
+    /** The regions that have a replica and have not been removed. */
+    private final List<String> names = new ArrayList<>(List.of("a", "b", "c"));
 
     private final List<Written> written = new ArrayList<>();
 
-    private record Written(String region, VersionedItem write, long wallMillis) {}
+    /** The writes of one region that another is not known to have, by the two names. */
+    private final Map<String, Deque<Written>> missing = new TreeMap<>();
+
+    /** What some region has yet to learn. */
+    private final Deque<Runnable> news = new ArrayDeque<>();
+
+    /**
+     * @param trueMillis by a clock without skew
+     * @param round that of the write's region
+     */
+    private record Written(ModelRegion region, VersionedItem write, long trueMillis, long round) {}
 
     static LongStream seeds() {
         long first = Long.getLong("stator.seed", 1);
-        return LongStream.range(first, first + Long.getLong("stator.seeds", 3));
+        return LongStream.range(first, first + Long.getLong("stator.seeds", 4));
     }
 
     @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
     @MethodSource("seeds")
     void regionsConvergeWithoutAFinding(long seed) {
-        Random random = new Random(seed);
+        Random random = new Random(new SplittableRandom(seed).nextLong());
         roundMillis = 1_000;
         memoryBytes = 4 << 20;
+        featureLevel = seed % 2 == 0 ? FeatureLevel.HIGHEST : FeatureLevel.GLOBAL_TABLES;
         create("a", "b", "c");
         regions.values().forEach(region -> region.skewMillis = random.nextInt(2_000));
         linkMillis = () -> random.nextInt(random.nextInt(100) == 0 ? 2_000 : 40);
         localMillis = () -> random.nextInt(random.nextInt(100) == 0 ? 300 : 5);
         losesAnswer = () -> random.nextInt(200) == 0;
-        NAMES.forEach(this::start);
-        for (int step = 0; step < 1_500; step++) {
+        names.forEach(this::start);
+        List<Runnable> changes =
+                new ArrayList<>(List.of(this::removeRegion, this::addRegion, this::raiseLevel));
+        Collections.shuffle(changes, random);
+        for (int step = 1; step < STEPS; step++) {
+            if (step % (STEPS / 4) == 0) {
+                tellAll();
+                changes.removeLast().run();
+            } else if (!news.isEmpty() && random.nextInt(20) == 0) {
+                news.remove().run();
+            }
             act(random);
             pass(0.1);
-            if (step % 10 == 0) {
-                checkArrivals(seed);
+            if (step % 3 == 0) {
+                checkBounds();
             }
         }
+        tellAll();
         heal();
         losesAnswer = () -> false;
         pass(15);
         passUntil(90, requestVerification("a"));
 
-        assertConverged("a", "b", "c");
+        forgetStrandedWrites();
+        assertConverged("a", "b", "d");
         assertThat(findings()).as("findings of seed %d: %s", seed, warnings).isZero();
         assertThat(mostHeldBytes).isLessThanOrEqualTo(memoryBytes);
         long round = region("a").global.round();
         passUntil(60, () -> region("a").global.round() > round + 1);
     }
 
+    private void tellAll() {
+        news.forEach(Runnable::run);
+        news.clear();
+    }
+
+    private void removeRegion() {
+        kill("c");
+        region("c").exists = false;
+        names.remove("c");
+        for (String name : names) {
+            ModelRegion region = region(name);
+            news.add(() -> {
+                region.global =
+                        region.global.withReplicas(
+                                region.global.replicas().stream()
+                                        .filter(it -> !it.region().equals("c"))
+                                        .toList());
+                region.former = region.former.with("id-c", region.global.round());
+            });
+        }
+    }
+
+    private void addRegion() {
+        GlobalTable.Replica added = new GlobalTable.Replica("d", "id-d", GlobalTable.Status.ACTIVE);
+        for (String name : names) {
+            ModelRegion region = region(name);
+            news.add(() ->
+                    region.global =
+                            region.global.withReplicas(
+                                    Stream.concat(
+                                                    region.global.replicas().stream(),
+                                                    Stream.of(added))
+                                            .toList()));
+        }
+        news.remove().run();
+        regions.put("d", new ModelRegion(region("a").global.withRegion("d")));
+        region("d").featureLevel = featureLevel;
+        names.add("d");
+        written.forEach(each -> missing(each.region().name, "d").add(each));
+        start("d");
+    }
+
+    private void raiseLevel() {
+        featureLevel = FeatureLevel.HIGHEST;
+        names.forEach(name -> news.add(() -> region(name).featureLevel = featureLevel));
+    }
+
     private void act(Random random) {
-        String name = NAMES.get(random.nextInt(3));
+        String name = names.get(random.nextInt(names.size()));
         ModelRegion region = region(name);
         String key = "key" + random.nextInt(random.nextBoolean() ? 10 : 300);
-        VersionedItem write = random.nextInt(3) == 0 ? delete(name, key) : put(name, key);
-        written.add(new Written(name, write, nowMillis() + region.skewMillis));
-        switch (random.nextInt(500)) {
+        if (!name.equals("d") || isSeededByAll(region)) {
+            VersionedItem write = random.nextInt(3) == 0 ? delete(name, key) : put(name, key);
+            written.add(new Written(region, write, nowMillis(), region.global.round()));
+            names.forEach(to -> missing(name, to).add(written.getLast()));
+        }
+        switch (random.nextInt(400)) {
             case 0 -> isCut = call -> call.touches(name);
             case 1 -> hangs = call -> call.from().equals(name) && call.to().equals("a");
-            case 2 -> isCut = call -> call.from().equals(name) && !call.writes().isEmpty();
-            case 3 -> {
+            case 2, 3 -> isCut = call -> call.from().equals(name) && !call.writes().isEmpty();
+            case 4 ->
+                    isCut =
+                            call ->
+                                    call.writes().stream()
+                                            .anyMatch(it -> it.key().equals(key(key)));
+            case 5 -> {
                 kill(name);
                 start(name);
             }
-            case 4 -> {
+            case 6 -> {
                 hosts.stream().filter(it -> it.region == region).forEach(it -> it.freeze(true));
                 start(name);
             }
-            case 5, 6 -> region.stream.trim();
-            case 7, 8, 9, 10, 11, 12 -> region.stream.endShard(key(key), random.nextBoolean());
-            case 13 -> region.state().ifPresent(_ -> requestVerification(name));
-            case 14, 15, 16, 17, 18, 19, 20, 21 -> heal();
+            case 7, 8 -> region.stream.trim();
+            case 9, 10, 11, 12, 13, 14 -> region.stream.endShard(key(key), random.nextBoolean());
+            case 15 -> region.state().ifPresent(_ -> requestVerification(name));
+            case 16, 17, 18, 19, 20, 21, 22, 23, 24 -> heal();
             default -> {
                 if (random.nextInt(5) == 0) {
                     region.stream.list();
                 }
             }
         }
+    }
+
+    private boolean isSeededByAll(ModelRegion added) {
+        return names.stream()
+                .allMatch(name ->
+                        name.equals(added.name)
+                                || region(name)
+                                        .progress()
+                                        .toPeer(added.id())
+                                        .filter(ReplicaProgress.ToPeer::isSeeded)
+                                        .isPresent());
     }
 
     private void heal() {
@@ -92,26 +196,72 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         regions.values().forEach(region -> region.stream.list());
     }
 
-    /** A peer that lacks a key may have purged a tombstone that is not below the write. */
-    private void checkArrivals(long seed) {
-        for (ModelRegion from : regions.values()) {
-            for (ReplicaProgress.ToPeer progress : from.progress().peers()) {
-                ModelRegion to = region(progress.replicaId().substring("id-".length()));
-                for (Written each : written) {
-                    if (each.region().equals(from.name)
-                            && each.wallMillis() < progress.arrivedUpToMillis()
-                            && !hasArrived(each.write(), to)) {
-                        throw new AssertionError(
-                                "seed %d: %s lacks %s".formatted(seed, to.name, each));
-                    }
+    private Deque<Written> missing(String from, String to) {
+        return missing.computeIfAbsent(from + to, _ -> new ArrayDeque<>());
+    }
+
+    /** The oldest write that a region lacks limits all that the regions may say of each other. */
+    private void checkBounds() {
+        for (String from : names) {
+            for (String to : names) {
+                Deque<Written> left = missing(from, to);
+                while (!left.isEmpty() && hasArrived(left.element().write(), region(to))) {
+                    left.remove();
+                }
+                if (!left.isEmpty()) {
+                    checkBounds(left.element(), region(to));
                 }
             }
         }
     }
 
-    private static boolean hasArrived(VersionedItem write, ModelRegion to) {
+    private void checkBounds(Written oldest, ModelRegion to) {
+        ModelRegion from = oldest.region();
+        String lack = "%s lacks %s of %s".formatted(to.name, oldest.write(), from.name);
+        from.progress()
+                .toPeer(to.id())
+                .ifPresent(sent ->
+                        assertThat(sent.arrivedUpToMillis())
+                                .as("arrived up to, while %s", lack)
+                                .isLessThanOrEqualTo(oldest.trueMillis() + from.skewMillis));
+        shown(to.name, from.name)
+                .receivedUpTo()
+                .ifPresent(time ->
+                        assertThat(time.toEpochMilli())
+                                .as("received up to, while %s", lack)
+                                .isLessThanOrEqualTo(
+                                        oldest.trueMillis()
+                                                + Math.max(from.skewMillis, to.skewMillis)));
+        if (!to.name.equals("d") && !from.name.equals("d")) {
+            assertThat(to.global.round())
+                    .as("the round, while %s", lack)
+                    .isLessThanOrEqualTo(oldest.round() + 1);
+        }
+    }
+
+    /**
+     * A region that lacks a key has purged, or never got, a tombstone that is not below the write.
+     */
+    private boolean hasArrived(VersionedItem write, ModelRegion to) {
         VersionedItem there = to.items.get(write.key());
-        return (there != null && !write.version().isAbove(there.version()))
-                || (there == null && write.version().micros() <= to.purgedMicros);
+        return there != null
+                ? !write.version().isAbove(there.version())
+                : regions.values().stream()
+                        .anyMatch(it -> write.version().micros() <= it.purgedMicros);
+    }
+
+    /** The writes of the removed region count only if a survivor has got them. */
+    private void forgetStrandedWrites() {
+        winners.clear();
+        Stream.concat(
+                        written.stream()
+                                .filter(it -> names.contains(it.region().name))
+                                .map(Written::write),
+                        names.stream().flatMap(name -> region(name).applied.stream()))
+                .forEach(write ->
+                        winners.merge(
+                                write.key(),
+                                write,
+                                (old, next) -> next.version().isAbove(old.version()) ? next : old));
     }
 }
