@@ -56,7 +56,7 @@ class ArchiveModelTest {
         long first = given != null ? given : new Random().nextLong();
         for (int i = 0; i < (given != null ? 1 : SEEDS); i++) {
             try {
-                new History(first + i).run();
+                new History(first + i).changingPeriods().run();
             } catch (AssertionError | IOException | RuntimeException e) {
                 throw new AssertionError(
                         "replay with -Dtest=ArchiveModelTest -Dstator.seed=" + (first + i), e);
@@ -83,7 +83,11 @@ class ArchiveModelTest {
     private static final class History {
         private final Random random;
         private final TestArchive archive;
-        private final long retentionMicros;
+        private long retentionMicros;
+        private boolean changesPeriods;
+
+        /** No period that an archivist could know has yet given up this moment of a table. */
+        private final Map<TableId, Long> keptFromMicros = new HashMap<>();
 
         /** Without losses no entry is lost by all nodes, and no object by the store. */
         private final boolean hasLosses;
@@ -118,6 +122,11 @@ class ArchiveModelTest {
             for (int node = 0; node < TestArchive.NODES; node++) {
                 spools.add(new ArrayDeque<>());
             }
+        }
+
+        History changingPeriods() {
+            changesPeriods = true;
+            return this;
         }
 
         void run() throws IOException {
@@ -166,7 +175,21 @@ class ArchiveModelTest {
         }
 
         private void name(ModelTable table) {
+            notePeriods(archive.assignment());
+            if (changesPeriods) {
+                retentionMicros = any(List.of(5, 20, 100)) * SECOND;
+            }
             archive.name(table.id, retentionMicros, table.partitions());
+        }
+
+        private void notePeriods(ArchiveAssignment assignment) {
+            assignment
+                    .tables()
+                    .forEach(table ->
+                            keptFromMicros.merge(
+                                    table.id(),
+                                    archive.nowMicros - table.retentionMillis() * 1_000,
+                                    Math::max));
         }
 
         /** A table may be older than the archive. */
@@ -256,15 +279,25 @@ class ArchiveModelTest {
             for (int i = random.nextInt(8); i >= 0; i--) {
                 archive.step();
                 if (deposed != null && random.nextInt(4) == 0) {
+                    long createdBytes = archive.store.createdBytes;
                     deposed.archivist()
                             .step(deposed.assignment(), archive.nowMicros, archive.nowNanos());
+                    if (archive.store.createdBytes > createdBytes) {
+                        notePeriods(deposed.assignment());
+                    }
                 }
             }
             ArchiveStatus status = archive.archivist.status();
             assertThat(status.state()).isNotEqualTo(State.FOREIGN);
             if (!hasLosses) {
                 assertThat(status.findings()).isEmpty();
+                notePeriods(archive.assignment());
                 for (Window window : status.windows()) {
+                    if (archive.tables.containsKey(window.table())) {
+                        assertThat(window.earliestMicros())
+                                .as("the earliest moment")
+                                .isLessThanOrEqualTo(keptFromMicros.get(window.table()));
+                    }
                     assertThat(window.gaps()).allMatch(gap -> gap.toMicros() == Gap.OPEN);
                     assertThat(window.latestMicros())
                             .isGreaterThanOrEqualTo(latestMicros.getOrDefault(window.table(), 0L));

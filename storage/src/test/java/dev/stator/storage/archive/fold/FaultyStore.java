@@ -3,6 +3,7 @@ package dev.stator.storage.archive.fold;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore.Listed;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class FaultyStore implements ObjectStore {
     private final Random random;
     double failureRate;
     Predicate<String> isUnreadable = _ -> false;
+    Predicate<String> isUnwritable = _ -> false;
     Predicate<String> isRefused = _ -> false;
 
     /** So many of the next reads of the objects below get a wrong answer. */
@@ -59,6 +61,9 @@ final class FaultyStore implements ObjectStore {
     @Override
     public boolean create(String name, byte[] bytes) throws IOException {
         request();
+        if (isUnwritable.test(name)) {
+            throw new IOException("No space left on device");
+        }
         createdBytes += bytes.length;
         boolean isCreated = isDropped.test(name) || objects.create(name, bytes);
         mayFail();

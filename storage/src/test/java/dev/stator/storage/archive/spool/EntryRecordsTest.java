@@ -19,13 +19,18 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.log.ArchiveRecordCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class EntryRecordsTest {
@@ -107,5 +112,24 @@ class EntryRecordsTest {
                                         KEY, TRANSACTION, Optional.empty(), 70)))
                 .isEmpty();
         assertThat(versionsOf(new Command.IndexChanges(GROUP, FeedPosition.START, PUT))).isEmpty();
+    }
+
+    @Test
+    void aSplitNamesItsChild() {
+        GroupId child = new GroupId(9);
+        KeyRange upper = KeyRange.segment(1, 2);
+        Command split =
+                new Command.SplitOff(
+                        child,
+                        upper,
+                        List.of(new Member(new NodeId(1, 2), Member.Role.STORAGE)),
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        List.of());
+        LogEntry entry =
+                new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, CommandCodec.encode(split));
+
+        assertThat(EntryRecords.of(GROUP, TABLE, entry))
+                .isEqualTo(new ArchiveRecord.Split(GROUP, TABLE, 4, child, upper));
     }
 }

@@ -22,6 +22,7 @@ import dev.stator.storage.archive.log.LogObjectReader;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore.Listed;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.ForwardingDisk;
@@ -41,7 +42,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     static final long PERIOD_NANOS = 30_000_000_000L;
     static final long LAG_MICROS = 60_000_000;
 
-    private static final NodeId NODE = new NodeId(1, 2);
+    static final NodeId NODE = new NodeId(1, 2);
 
     enum Store {
         ANSWERS,
