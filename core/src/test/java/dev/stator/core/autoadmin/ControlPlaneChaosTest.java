@@ -42,12 +42,25 @@ class ControlPlaneChaosTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 211})
     void everythingSettlesAfterChaos(long seed) {
+        survive(new SmallWorld(seed), seed, () -> {});
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void soItDoesWhileSettingsChangePartitionsSplitAndReplicasMove(long seed) {
         SmallWorld world = new SmallWorld(seed);
+        Reshaping reshaping = new Reshaping(world);
+        survive(world, seed, reshaping::act);
+        reshaping.checkSettled();
+    }
+
+    private static void survive(SmallWorld world, long seed, Runnable besides) {
         world.faults = Faults.MANY;
         world.lead(NODE_A);
         while (world.nowMillis < CHAOS_MILLIS) {
             world.run(10 + world.random.nextInt(300));
             act(world);
+            besides.run();
         }
         world.faults = Faults.NONE;
         NODES.forEach(world::restart);
@@ -71,7 +84,7 @@ class ControlPlaneChaosTest {
         NodeId node = NODES.get(random.nextInt(NODES.size()));
         int dice = random.nextInt(100);
         if (dice < 4) {
-            if (world.up().size() == NODES.size()) {
+            if (world.up().size() == world.hosts.size()) {
                 world.crash(node);
             }
         } else if (dice < 12) {

@@ -42,6 +42,11 @@ public final class DefinedPartitions {
         return known;
     }
 
+    /** The child knows what its parent knew. The table has no stream. */
+    void split(GroupId parent, GroupId child) {
+        find(parent).ifPresent(known -> partitions.put(child, known));
+    }
+
     /** Begins another shard where the partition has none after the one that is to end. */
     Known endStreamShard(EndStreamShard end) {
         Known before = partitions.get(end.group());

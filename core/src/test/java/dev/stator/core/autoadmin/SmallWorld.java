@@ -240,6 +240,9 @@ public final class SmallWorld {
     /** All groups that any node was told have ended. */
     public GroupRanges ended = GroupRanges.NONE;
 
+    /** Gets the requests to split and to dismiss a former member, which a test carries out. */
+    Consumer<Envelope> groupLeaders = _ -> {};
+
     /** Runs at each request to drop a replica. */
     public Runnable whenDropping = () -> {};
 
@@ -402,7 +405,7 @@ public final class SmallWorld {
                 GroupId group = descriptor.group();
                 assertThat(store.wasGiven(group)).as("hosted before it was committed").isTrue();
                 if (!host.dropped.contains(group)) {
-                    host.held.put(group, descriptor);
+                    host.held.putIfAbsent(group, descriptor);
                 }
                 reply(envelope, new ReplicaHosted(callId, group));
             }
@@ -419,12 +422,12 @@ public final class SmallWorld {
                 reply(envelope, new ReplicaDropped(callId, group));
             }
             case ChangeMembers change -> changeMembers(host, change);
-            case TellRemoved _, PushRoutes _ -> {}
+            case PushRoutes _ -> {}
             case GroupsEnded(GroupRanges groups) -> {
                 ended = ended.with(groups.ranges());
                 checker.checkNoneHasEnded();
             }
-            case SplitPartition _ -> {} // A test answers for the parent.
+            case SplitPartition _, TellRemoved _ -> groupLeaders.accept(envelope);
             case DefineTable define -> defined(host, envelope, define);
             case EndStreamShard end -> endStreamShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);

@@ -34,7 +34,7 @@ final class WorldChecker {
 
     static boolean mayBeDropped(TableRecord table, GroupId group) {
         if (table.status() == TableStatus.DELETING) {
-            return true;
+            return !table.table().settings().deletionProtection();
         }
         for (SecondaryIndex.Global index : table.table().schema().globalIndexes()) {
             for (PartitionDescriptor partition : index.placement().partitions()) {
@@ -98,6 +98,9 @@ final class WorldChecker {
         TreeSet<GroupReplica> held = new TreeSet<>();
         for (SmallWorld.Host host : world.hosts.values()) {
             host.held.keySet().forEach(group -> held.add(new GroupReplica(group, host.node)));
+            if (world.founders.stream().noneMatch(founder -> founder.node().equals(host.node))) {
+                continue; // A node that has joined has no MemDS.
+            }
             assertThat(host.memDs.isReady()).isTrue();
             assertThat(host.memDs.tableCount()).isEqualTo(world.store.tables().size());
             for (TableRecord record : world.store.tables()) {
@@ -107,6 +110,6 @@ final class WorldChecker {
             assertThat(host.memDs.digest())
                     .isEqualTo(world.hosts.firstEntry().getValue().memDs.digest());
         }
-        assertThat(held).isEqualTo(wanted);
+        assertThat(held).as("the replicas that nodes hold").hasSameElementsAs(wanted);
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
 class PropagatorTest extends PropagatorFixture {
@@ -244,12 +245,15 @@ class PropagatorTest extends PropagatorFixture {
         checkSame();
     }
 
-    @Test
-    void recordsStayUntilEachIndexHasThem() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsStayUntilEachIndexHasThem(boolean isFirstSilent) {
+        var second = table.defineWithSecond(IndexedTable.NOTE);
         List<Long> silent =
-                table.defineWithSecond(IndexedTable.NOTE).placement().partitions().stream()
-                        .map(PartitionDescriptor::groupId)
-                        .toList();
+                (isFirstSilent ? table.index() : second)
+                        .placement().partitions().stream()
+                                .map(PartitionDescriptor::groupId)
+                                .toList();
         table.put(IndexedTable.item("k", LOW, "n"));
         for (int i = 0; i < 100; i++) {
             table.commit();
@@ -259,7 +263,7 @@ class PropagatorTest extends PropagatorFixture {
             List.copyOf(table.wire).forEach(table::deliver);
             table.pass(Propagator.TRIM_NANOS);
         }
-        assertThat(table.indexed()).as("one index has taken it").hasSize(1);
+        assertThat(table.indexed()).as("the first index").hasSize(isFirstSilent ? 0 : 1);
         assertThat(table.recordsLeft()).isEqualTo(1);
         table.settle();
         table.pass(Propagator.TRIM_NANOS);

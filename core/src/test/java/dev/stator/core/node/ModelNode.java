@@ -46,6 +46,7 @@ final class ModelNode implements PlainShardPort {
     boolean flushesByItself = true;
     boolean isBeingSalvaged;
     boolean hasRoomForEvidence = true;
+    long evidenceMillis;
     final List<StoreWrite> evidence = new ArrayList<>();
 
     private final ModelGroup group;
@@ -306,10 +307,15 @@ final class ModelNode implements PlainShardPort {
         @Override
         public void keepEvidence(
                 GroupId ignored, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept) {
-            if (hasRoomForEvidence) {
-                evidence.addAll(rows);
-            }
-            soon(() -> kept.accept(hasRoomForEvidence));
+            after(
+                    evidenceMillis * MILLIS + group.random.nextLong(4 * MILLIS),
+                    _ -> {
+                        if (hasRoomForEvidence) {
+                            evidence.addAll(rows);
+                        }
+                        kept.accept(hasRoomForEvidence);
+                    });
+            group.count("evidence");
         }
 
         @Override

@@ -73,7 +73,7 @@ final class ModelStore {
     private record File(List<StoreWrite> rows) implements Unflushed {}
 
     State present = new State();
-    private State durable = new State();
+    State durable = new State();
     private final List<Unflushed> unflushed = new ArrayList<>();
 
     void apply(StoreBatch batch) {

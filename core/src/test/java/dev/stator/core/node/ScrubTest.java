@@ -154,4 +154,19 @@ class ScrubTest extends ScrubFixture {
         group.runFor(5_000);
         assertThat(leader().scrubState()).isEqualTo(ScrubState.NONE);
     }
+
+    @Test
+    void aHealingWaitsForItsEvidenceAndIsDurableWhenItIsReported() {
+        scrub(2_000, 1 << 30);
+        ModelNode wrong = followers().getFirst();
+        wrong.evidenceMillis = 3_000;
+        wrong.flushesByItself = false;
+        spoil(wrong, new StoreWrite.Delete(key(5)));
+        group.await("the evidence is written", () -> group.counts.containsKey("evidence"));
+        group.runFor(2_900);
+        assertThat(group.counts).doesNotContainKey("repairs");
+
+        afterNextPass();
+        assertThat(wrong.store.durable.rows).containsKey(key(5));
+    }
 }

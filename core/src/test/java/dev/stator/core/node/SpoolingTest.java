@@ -266,4 +266,25 @@ class SpoolingTest {
         assertThat(ended).containsExactly(false);
         assertThat(spool(node).all(BaseEnd.class)).isEmpty();
     }
+
+    @Test
+    void aMarkStaysBeforeAWriteThatIsNotCommittedAndIsThenNotTheLast() {
+        ModelNode leader = leader();
+        group.runFor(100);
+        long lsn = group.committedLsn();
+        group.cutOff.add(leader);
+        long writtenMicros = leader.wallClockMillis() * 1000;
+        assertThat(group.serves(group.put(1))).isFalse();
+        drop(leader);
+        group.runFor(100);
+
+        assertThat(spool(leader).all(Mark.class))
+                .singleElement()
+                .satisfies(mark -> {
+                    assertThat(mark.lsn()).isEqualTo(lsn);
+                    assertThat(mark.settledMicros())
+                            .isBetween(writtenMicros - 1, writtenMicros + 5_000);
+                    assertThat(mark.demand()).isZero();
+                });
+    }
 }

@@ -4,9 +4,12 @@ import static dev.stator.core.metadata.SampleTables.ACCOUNT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
@@ -366,5 +369,26 @@ class SystemBackupTest extends BackupFixture {
         world.run(300);
 
         assertThat(systemBackups().getFirst().createdMillis()).isEqualTo(rightMillis);
+    }
+
+    @Test
+    void aSystemBackupExpiresAfterThirtyFiveDaysButNotWhileARestoreReadsIt() {
+        deleteWithRecovery();
+        waitOutLastMarks();
+        Backup backup = complete(systemBackups().getFirst());
+        long expiryMicros = (backup.createdMillis() + 35 * 86_400_000L) * MICROS;
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(36);
+        retentionMicros = expiryMicros - MICROS;
+        world.run(11_000);
+        assertThat(world.ask(restore(backup, "target"))).isInstanceOf(AdminResponse.Table.class);
+
+        retentionMicros = expiryMicros;
+        changeLeader();
+        world.run(11_000);
+        assertThat(pins()).contains(new Pin(source, momentOf(backup)));
+
+        leader().report(JobWorker.State.DONE, JobProgress.NONE, "");
+        world.run(15_000);
+        assertThat(pins()).isEmpty();
     }
 }

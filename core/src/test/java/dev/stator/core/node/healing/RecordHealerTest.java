@@ -15,6 +15,7 @@ import dev.stator.core.node.ShardFixture;
 import dev.stator.core.node.port.HealingPort;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -50,6 +51,11 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
     private final List<NodeId> asked = new ArrayList<>();
     private final Map<NodeId, Long> answersSeen = new HashMap<>();
     private List<Gap> gaps = List.of(new Gap(0, 10));
+    private final List<Long> askedAfterLsns = new ArrayList<>();
+
+    /** If positive, each answer covers so many entries, and follows one to another question. */
+    private int pageEntries;
+
     private int damageCount;
     private long now;
 
@@ -178,6 +184,20 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
 
     private void answer(NodeId node, RecordsWanted wanted) {
         asked.add(node);
+        askedAfterLsns.add(wanted.afterLsn());
+        if (pageEntries > 0) {
+            long toLsn = Math.min(wanted.afterLsn() + pageEntries, wanted.toLsn());
+            tell(
+                    node,
+                    new RecordsFound(
+                            wanted.callId() + 1_000,
+                            GROUP,
+                            wanted.toLsn(),
+                            List.of(),
+                            wanted.toLsn()));
+            tell(node, new RecordsFound(wanted.callId(), GROUP, toLsn, List.of(), toLsn));
+            return;
+        }
         var entry =
                 new DatedEntry(
                         new LogEntry(10, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]), 0);
@@ -291,5 +311,31 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
         run(SECOND, B, C, D);
         assertThat(lacks()).isTrue();
         assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void aNodeIsAskedPageByPageForEachGapBeforeTheNextOneIs() {
+        gaps = List.of(new Gap(0, 5), new Gap(7, 10));
+        pageEntries = 2;
+        run(5 * SECOND, B, C, D);
+
+        assertThat(asked.subList(0, 6)).containsExactly(B, B, B, B, B, C);
+        assertThat(askedAfterLsns).startsWith(0L, 2L, 4L, 7L, 9L, 0L);
+    }
+
+    @Test
+    void anotherNodeGetsTheRecordsOfTheChangeLog() {
+        effects.changeLog.add(
+                new LogEntry(4, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]));
+        tell(B, new RecordsWanted(1, GROUP, 3, 4, 0));
+        effects.logReads.getLast().accept(0);
+
+        assertThat(effects.sent.getLast().message())
+                .isInstanceOfSatisfying(
+                        RecordsFound.class,
+                        found ->
+                                assertThat(found.entries())
+                                        .map(each -> each.entry().lsn())
+                                        .containsExactly(4L));
     }
 }
