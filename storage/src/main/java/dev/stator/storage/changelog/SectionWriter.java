@@ -18,13 +18,16 @@ final class SectionWriter {
 
     private static final int WRITE_BYTES = 512 << 10;
 
+    /** Most flushes write a small section, so the buffer begins small and grows. */
+    private static final int FIRST_BUFFER_BYTES = 4 << 10;
+
     private final DiskFile file;
     private final RecordFormat format;
     private final int number;
     private final BlockIndex.Builder index = new BlockIndex.Builder();
 
     /** What is not written yet, and where that will stand. */
-    private ByteBuffer buffer = ByteBuffer.allocate(2 * WRITE_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
 
     private long bufferOffset;
 
@@ -117,7 +120,8 @@ final class SectionWriter {
     private void reserve(int bytes) {
         if (buffer.remaining() < bytes) {
             int needed = Math.addExact(buffer.position(), bytes);
-            buffer = ByteBuffer.allocate(Math.max(needed, 2 * WRITE_BYTES)).put(buffer.flip());
+            int grown = (int) Math.min(4L * needed, 2 * WRITE_BYTES);
+            buffer = ByteBuffer.allocate(Math.max(needed, grown)).put(buffer.flip());
         }
     }
 
