@@ -3,19 +3,25 @@ package dev.stator.simulator;
 import dev.stator.simulator.engine.Trace;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * Runs the histories of seed after seed, several at a time, each in one thread. Their verdicts come
  * in the order of the seeds.
  */
 final class SeedSweep {
-    private final RunOptions options;
+    /** While a long history runs, each other thread goes on with so many later seeds at most. */
+    private static final int SEEDS_AHEAD_MAX = 16;
+
+    private final LongFunction<Verdict> history;
     private final int jobs;
     private final Consumer<Verdict> each;
     private final boolean endsAtFailure;
@@ -29,8 +35,20 @@ final class SeedSweep {
      * @param each is told every verdict
      */
     SeedSweep(RunOptions options, int jobs, boolean endsAtFailure, Consumer<Verdict> each) {
+        this(
+                seed -> SimulationRun.verdictOf(seed, options, new Trace(0, line -> {})),
+                jobs,
+                endsAtFailure,
+                each);
+    }
+
+    SeedSweep(
+            LongFunction<Verdict> history,
+            int jobs,
+            boolean endsAtFailure,
+            Consumer<Verdict> each) {
         this.endsAtFailure = endsAtFailure;
-        this.options = options;
+        this.history = history;
         this.jobs = jobs;
         this.each = each;
     }
@@ -48,26 +66,41 @@ final class SeedSweep {
         try (ExecutorService threads = Executors.newFixedThreadPool(jobs)) {
             ArrayDeque<Running> running = new ArrayDeque<>();
             Optional<Verdict> failed = Optional.empty();
+            CompletionService<Verdict> histories = new ExecutorCompletionService<>(threads);
+            long unreportedMax = 1 + (jobs - 1L) * SEEDS_AHEAD_MAX;
+            int busy = 0;
             long next = firstSeed;
             while (failed.isEmpty() || !endsAtFailure) {
-                while (running.size() < jobs && next <= lastSeed && goesOn.getAsBoolean()) {
+                if (!running.isEmpty() && running.element().history().isDone()) {
+                    Verdict verdict = take(running.remove());
+                    if (failed.isEmpty() && !verdict.passed()) {
+                        failed = Optional.of(verdict);
+                    }
+                } else if (busy < jobs
+                        && running.size() < unreportedMax
+                        && next <= lastSeed
+                        && goesOn.getAsBoolean()) {
                     long seed = next++;
-                    running.add(new Running(seed, threads.submit(() -> history(seed))));
-                }
-                if (running.isEmpty()) {
+                    running.add(new Running(seed, histories.submit(() -> history.apply(seed))));
+                    busy++;
+                } else if (busy > 0) {
+                    awaitAny(histories);
+                    busy--;
+                } else {
                     break;
-                }
-                Verdict verdict = take(running.remove());
-                if (failed.isEmpty() && !verdict.passed()) {
-                    failed = Optional.of(verdict);
                 }
             }
             return failed;
         }
     }
 
-    private Verdict history(long seed) {
-        return SimulationRun.verdictOf(seed, options, new Trace(0, line -> {}));
+    private static void awaitAny(CompletionService<Verdict> histories) {
+        try {
+            var _ = histories.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
     }
 
     private Verdict take(Running running) {
