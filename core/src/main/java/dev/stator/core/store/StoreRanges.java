@@ -104,7 +104,7 @@ public final class StoreRanges {
     public boolean equals(Object other) {
         return other instanceof StoreRanges that
                 && ranges.size() == that.ranges.size()
-                && Arrays.deepEquals(bounds(), that.bounds());
+                && (ranges.isEmpty() || Arrays.deepEquals(bounds(), that.bounds()));
     }
 
     @Override

@@ -180,7 +180,7 @@ final class FlushChecker {
                         group,
                         "%s up to LSN %d; its store has flushed %d"
                                 .formatted(what, lsn, flushedLsn));
-            } else if (lastTold(group, lsn) > keptLsn) {
+            } else if (lsn > keptLsn && lastTold(group, lsn) > keptLsn) {
                 violated(
                         group,
                         "%s up to LSN %d; its change log has flushed %d"

@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -34,7 +33,7 @@ public final class LogAgreementChecker {
     private final SnapshotChecker snapshots;
     private final List<CommittedWrites> listeners;
     private final Consumer<StoreBatch> entries;
-    private final Map<Long, TreeMap<Long, Long>> digests = new TreeMap<>();
+    private final Map<Long, Map<Long, Long>> digests = new HashMap<>();
     private final Map<Replica, Long> lastLsn = new HashMap<>();
 
     /** Tables that are no clients'. */
@@ -92,7 +91,7 @@ public final class LogAgreementChecker {
     private void compare(Replica replica, StoreBatch batch) {
         long digest = digest(batch);
         Long known =
-                digests.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>())
+                digests.computeIfAbsent(batch.groupId(), _ -> new HashMap<>())
                         .putIfAbsent(batch.appliedLsn(), digest);
         if (known == null) {
             snapshots.committed(batch);
@@ -172,6 +171,6 @@ public final class LogAgreementChecker {
 
     /** How many entries were committed. */
     public long entries() {
-        return digests.values().stream().mapToLong(TreeMap::size).sum();
+        return digests.values().stream().mapToLong(Map::size).sum();
     }
 }

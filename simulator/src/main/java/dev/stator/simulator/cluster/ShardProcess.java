@@ -256,10 +256,16 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     private void settled() {
-        watches.forEach(watch -> watch.settled(this::status));
+        for (ShardWatch watch : watches) {
+            watch.settled(this::status);
+        }
         shard.resume(() -> {}, process.clockNanos()); // The end of a read has not told it the time.
         List<ReplicaStatus> shown = focus.take(this::status);
-        watches.forEach(watch -> shown.forEach(watch::shown));
+        for (ShardWatch watch : watches) {
+            for (ReplicaStatus replica : shown) {
+                watch.shown(replica);
+            }
+        }
         process.node().cluster().observer().storageEvent(process.node(), shown);
     }
 

@@ -29,7 +29,14 @@ final class SimulatedBytes {
         while (target.hasRemaining()) {
             int offset = at % PAGE_BYTES;
             int length = Math.min(PAGE_BYTES - offset, target.remaining());
-            target.put(expanded(pages.get(at / PAGE_BYTES)), offset, length);
+            byte[] page = pages.get(at / PAGE_BYTES);
+            if (page.length < PAGE_BYTES && target.hasArray()) {
+                int from = target.arrayOffset() + target.position();
+                Arrays.fill(target.array(), from, from + length, page[0]);
+                target.position(target.position() + length);
+            } else {
+                target.put(expanded(page), offset, length);
+            }
             at += length;
         }
     }

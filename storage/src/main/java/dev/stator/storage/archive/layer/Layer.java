@@ -77,9 +77,11 @@ public record Layer(Id id, Bytes firstBound, List<Part> parts, long checkedMicro
     }
 
     public long sizeBytes() {
-        return parts.stream()
-                .mapToLong(part -> (part.hasCopy() ? 2L : 1L) * part.sizeBytes())
-                .sum();
+        long bytes = 0;
+        for (Part part : parts) {
+            bytes += (part.hasCopy() ? 2L : 1L) * part.sizeBytes();
+        }
+        return bytes;
     }
 
     /** Returns a range that has all keys of the part at an index. */
