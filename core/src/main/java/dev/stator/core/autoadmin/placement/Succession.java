@@ -163,12 +163,15 @@ final class Succession {
 
     /**
      * Adds a stand-in. This precedes every step that copies items: a stand-in votes within seconds,
-     * and a node that has lost its disk is not refilled while a voter is silent.
+     * and a node that has lost its disk is not refilled while a voter is silent. The last storage
+     * member gets none, since nobody could lead afterwards.
      */
     private Optional<Step> stoodInFor(List<Member> present) {
         return present.stream()
                 .filter(this::needsStandIn)
                 .flatMap(member -> succeeded(present, member, false).stream())
+                .filter(step ->
+                        step.members().stream().anyMatch(member -> member.role() == Role.STORAGE))
                 .findFirst();
     }
 

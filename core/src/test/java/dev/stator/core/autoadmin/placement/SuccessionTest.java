@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which node succeeds which member of a group, one decision after the other. */
@@ -193,6 +194,17 @@ class SuccessionTest {
         assertThat(next()).as("its own stand-in goes").isEqualTo(awaiting(C1, C2));
         away.remove(C1);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
+    }
+
+    /** The change would be made when it returns, and nobody could lead afterwards. */
+    @Test
+    void theLastStorageMemberGetsNoStandIn() {
+        nodes = Stream.concat(NODES.stream(), Stream.of(new ClusterNode(LOGS, "a"))).toList();
+        away.addAll(List.of(B, C1));
+        next();
+        next();
+        away.add(A);
+        assertThat(next()).contains(storing(A));
     }
 
     /** That one node's failure would lose the items, and no other member could lead. */
