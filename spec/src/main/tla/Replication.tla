@@ -299,6 +299,10 @@ BestPromises(c, Q) ==
     LET others == {p \in PromisesFor(promised[c]) : p.from \in Q /\ p.from # c}
     IN  {p \in others : IsBetter(p, PromiseMessage(c)) /\ \A q \in others : ~IsBetter(q, p)}
 
+(* Up to where the candidate knows its log to equal a better one.  Two logs that end in the same *)
+(* ballot are both prefixes of the log of that ballot's leader.                                  *)
+SharedLsn(c, best) == IF best.lastBallot = Last(log[c]) THEN Len(log[c]) ELSE committed[c]
+
 OnPromise(c, Q) ==
     /\ campaign[c].stage = "PREPARING"
     /\ c \in Q
@@ -307,9 +311,10 @@ OnPromise(c, Q) ==
     /\ IF BestPromises(c, Q) = {}
        THEN Lead(c, log[c])
        ELSE \E best \in BestPromises(c, Q) :
-              /\ best.trimmedLsn <= committed[c] \* else the campaign is lost: a snapshot is needed
+              /\ best.trimmedLsn <= SharedLsn(c, best) \* else it needs a snapshot, and loses
               /\ campaign' = [campaign EXCEPT ![c] =
-                     [stage |-> "ADOPTING", source |-> best.from, from |-> committed[c] + 1]]
+                     [stage |-> "ADOPTING", source |-> best.from,
+                      from |-> Max(committed[c], best.trimmedLsn) + 1]]
               /\ UNCHANGED <<acceptors, disks, leads, holds, promises, accepted, sending>>
     /\ UNCHANGED <<flushed, prepared, acknowledged>>
 

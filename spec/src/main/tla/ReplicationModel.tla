@@ -4,4 +4,28 @@ EXTENDS Replication, Owners
 
 (* In the place of Restart, where a model is about something else.                               *)
 Never(r) == FALSE
+
+(* In the place of Init.  1 has proposed two entries, and it and 3 have flushed and cut the      *)
+(* first.  2 holds that one, and does not know that it is committed.                             *)
+SecondIsNotTold ==
+    LET logs == <<<<1, 1>>, <<1>>, <<1, 1>>>>
+        cut == <<1, 0, 1>>
+    IN  /\ promised = [r \in Replica |-> 1]
+        /\ log = logs
+        /\ base = cut
+        /\ committed = cut
+        /\ held = [r \in Replica |-> Len(logs[r])]
+        /\ disk = [r \in Replica |-> [promised |-> 1, log |-> logs[r], base |-> cut[r]]]
+        /\ unsynced = [r \in Replica |-> <<>>]
+        /\ flushed = cut
+        /\ campaign = [r \in Replica |-> NoCampaign]
+        /\ leads = <<1, NONE, NONE>>
+        /\ holds = [r \in Replica |-> {}]
+        /\ prepared = {1}
+        /\ promises = {}
+        /\ proposed = <<logs[1], <<>>>>
+        /\ announced = <<1, 0>>
+        /\ trims = <<1, 0>>
+        /\ accepted = [r \in Replica |-> <<Len(logs[r]), 0>>]
+        /\ acknowledged = {<<1, 1>>}
 =============================================================================

@@ -163,15 +163,26 @@ final class Campaign {
         }
         if (best.equals(leases.self())) {
             stage = configuration().mayLead(leases.self()) ? Stage.WON : Stage.LOST;
-        } else if (bestPromise.trimmedLsn() > acceptor.committedLsn()) {
+        } else if (bestPromise.trimmedLsn() > sharedLsn(bestPromise)) {
             stage = Stage.LOST; // The best log does not reach back to ours: this replica needs a
             // snapshot first.
         } else {
             stage = Stage.ADOPTING;
             source = best;
-            fetchFromLsn = acceptor.committedLsn() + 1;
+            fetchFromLsn = Math.max(acceptor.committedLsn(), bestPromise.trimmedLsn()) + 1;
             fetch(best, fetchFromLsn, nowNanos);
         }
+    }
+
+    /**
+     * Up to where this log is known to equal a better one. Two logs that end in the same ballot are
+     * both prefixes of the log of that ballot's leader.
+     */
+    private long sharedLsn(GroupMessage.Promise better) {
+        ReplicaLog log = acceptor.log();
+        return better.lastBallot().equals(log.lastBallot())
+                ? log.lastLsn()
+                : acceptor.committedLsn();
     }
 
     private static boolean isBetter(GroupMessage.Promise a, GroupMessage.Promise b) {

@@ -96,9 +96,13 @@ public record Configuration(
         return (member != null && member.votes()) || (successor != null && successor.votes());
     }
 
-    /** Whether a node is a member with items, and so may lead. */
+    /**
+     * Whether a node is a storage member, among the present members or their successors. The former
+     * may have to end a joint configuration that the latter have not received.
+     */
     boolean mayLead(NodeId node) {
-        return has(node, Member.Role.STORAGE);
+        Member storing = new Member(node, Member.Role.STORAGE);
+        return members.contains(storing) || successors.contains(storing);
     }
 
     /** Whether a node is a member in this role, or about to be. */

@@ -11,6 +11,8 @@ final class Electorate {
     /** The present members, and their successors where there are any. */
     private final Half[] halves;
 
+    private final boolean leaderMayLead;
+
     /**
      * Members of whom a majority is needed.
      *
@@ -59,6 +61,7 @@ final class Electorate {
      */
     Electorate(Configuration configuration, NodeId self, Map<NodeId, Progress> followers) {
         this.configuration = configuration;
+        this.leaderMayLead = configuration.mayLead(self);
         Half present = Half.of(configuration.members(), self, followers);
         this.halves =
                 configuration.isJoint()
@@ -70,9 +73,9 @@ final class Electorate {
         return configuration;
     }
 
-    /** Whether the leader is one of the members. */
+    /** Whether the leader is one of the storage members. */
     boolean hasLeader() {
-        return halves[0].hasSelf || (halves.length > 1 && halves[1].hasSelf);
+        return leaderMayLead;
     }
 
     /**

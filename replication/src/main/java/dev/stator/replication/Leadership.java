@@ -102,7 +102,7 @@ final class Leadership {
     /** A member to be is given what it is to have; a log replica does not ask for items. */
     private void prepare(Member wanted, Configuration present) {
         if (present.mayLead(wanted.node())) {
-            return; // It keeps its items until its role changes: the change may be given up.
+            return; // It has its items, or asks for them itself.
         }
         follow(wanted);
         Progress follower = followers.get(wanted.node());
@@ -113,6 +113,7 @@ final class Leadership {
         }
     }
 
+    /** A storage member keeps its items while it may lead: the change may be given up. */
     private void follow(Member member) {
         NodeId node = member.node();
         if (!node.equals(leases.self())) {
@@ -125,7 +126,8 @@ final class Leadership {
                                                     acceptor.log().lastLsn() + 1,
                                                     ballotStartLsn))
                             .storesItems =
-                    member.role() != Member.Role.LOG;
+                    member.role() != Member.Role.LOG
+                            || acceptor.log().configuration().mayLead(node);
         }
     }
 
@@ -135,11 +137,15 @@ final class Leadership {
 
     /**
      * Makes these the members, step by step; to be called again until it is done. The new ones are
-     * given the log, or a snapshot, before they are members.
+     * given the log, or a snapshot, before they are members. Members of whom none could lead are
+     * refused.
      *
      * @return whether they are, and that is committed
      */
     boolean changeMembers(List<Member> wanted, long nowNanos) {
+        if (wanted.stream().noneMatch(member -> member.role() == Member.Role.STORAGE)) {
+            return false;
+        }
         change.want(wanted);
         List<NodeId> before = List.copyOf(followers.keySet());
         electorate = electorate();
@@ -159,7 +165,7 @@ final class Leadership {
                 && !configuration().isJoint();
     }
 
-    /** Whether this leader is no member any more, which is committed, or has handed over. */
+    /** Whether this leader may not lead any more, which is committed, or has handed over. */
     boolean isDismissed() {
         return electorate.hasLeader()
                 ? handsOver && acceptor.committedLsn() == acceptor.log().lastLsn()
@@ -221,6 +227,9 @@ final class Leadership {
         if (acceptor.committedLsn() < Math.max(ballotStartLsn, present.lsn())) {
             return;
         }
+        if (present.isJoint() && !hasNextLeader()) {
+            return;
+        }
         byte[] next =
                 present.isJoint()
                         ? present.succeeded()
@@ -241,6 +250,11 @@ final class Leadership {
             }
             flush(nowNanos);
         }
+    }
+
+    private boolean hasNextLeader() {
+        long lsn = Math.max(retention.trimLsn(), ballotStartLsn);
+        return MemberChange.hasNextLeader(configuration(), leases.self(), followers, lsn);
     }
 
     /**
@@ -403,10 +417,8 @@ final class Leadership {
                         Math.min(follower.sentCommittedLsn, accepted.committedLsn());
             }
             follower.confirm(accepted.lsn());
-            // A log replica may give up items that it has had.
-            follower.flushedLsn =
-                    Math.max(follower.storesItems ? follower.flushedLsn : 0, accepted.flushedLsn());
-            follower.lacksItems &= accepted.flushedLsn() == 0;
+            follower.reportsFlushed(accepted.flushedLsn());
+            follower.lacksItems &= follower.keptOf(accepted.flushedLsn()) == 0;
             follower.committedLsn = Math.max(follower.committedLsn, accepted.committedLsn());
             long granting = accepted.grantIncarnation();
             boolean mayCount =
@@ -451,7 +463,8 @@ final class Leadership {
             return;
         }
         if (follower.returning() == null) {
-            follower.flushedLsn = nowhere ? 0 : Math.max(follower.flushedLsn, behind.flushedLsn());
+            long flushedLsn = follower.keptOf(behind.flushedLsn());
+            follower.flushedLsn = nowhere ? 0 : Math.max(follower.flushedLsn, flushedLsn);
         }
         if (!nowhere && follower.isResentFrom(behind.tryFromLsn())) {
             return;
@@ -489,9 +502,7 @@ final class Leadership {
         ReplicaLog log = acceptor.log();
         long lsn = Math.max(log.baseLsn(), neededLsn);
         if (lsn <= acceptor.committedLsn()) {
-            follower.rewindTo(lsn + 1);
-            follower.needsSnapshot = false;
-            follower.flushedLsn = 0; // It gives up what items it has.
+            follower.startsLogAbove(lsn);
             port.send(
                     follower.node,
                     new GroupMessage.LogStart(
@@ -576,7 +587,7 @@ final class Leadership {
     private void advanceCommit(long nowNanos) {
         long lsn = electorate.agreedLsn(selfMatchLsn);
         long before = acceptor.committedLsn();
-        if (lsn < ballotStartLsn || lsn <= before) {
+        if (lsn < ballotStartLsn || lsn <= before || !(electorate.hasLeader() || hasNextLeader())) {
             return;
         }
         for (long committed = before + 1; committed <= lsn; committed++) {

@@ -136,6 +136,9 @@ final class LogRetention {
     }
 
     private long flushedByTwo() {
+        if (!acceptor.log().configuration().mayLead(leases.self())) {
+            return 0; // The next leader may hold no more than what is cut already.
+        }
         long highest = acceptor.flushedLsn();
         long second = 0;
         int storing = 1;

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A new member that has once lost its disk is admitted only when all voters have confirmed the
  * leader. So a voter that does not answer, and is to lose its vote anyway, loses it first.
  *
+ * <p>A leader that is no storage member afterwards proposes the last configuration, and commits it,
+ * only when a storage member could take over. Log replicas may be a majority without one.
+ *
  * <p>Who leads next ends a joint configuration that it finds, and knows nothing else of the change:
  * it has to be asked again.
  */
@@ -65,6 +68,27 @@ final class MemberChange {
             return null;
         }
         return present.joinedBy(wanted);
+    }
+
+    /**
+     * Whether somebody could lead once a change has ended: the leader itself, or a storage member
+     * that has the items, holds the configuration, and can adopt a longer log.
+     *
+     * @param lsn of an entry of the leader's ballot that is not below the cut of the logs
+     */
+    static boolean hasNextLeader(
+            Configuration present, NodeId leader, Map<NodeId, Progress> followers, long lsn) {
+        for (Member member : present.isJoint() ? present.successors() : present.members()) {
+            Progress follower = followers.get(member.node());
+            boolean isReady =
+                    follower != null
+                            && follower.flushes()
+                            && follower.matchLsn >= Math.max(present.lsn(), lsn);
+            if (member.role() == Member.Role.STORAGE && (isReady || member.node().equals(leader))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

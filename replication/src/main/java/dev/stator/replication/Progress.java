@@ -27,6 +27,9 @@ final class Progress {
     /** Up to where the member's store is on disk. */
     long flushedLsn;
 
+    /** The highest LSN above which the member was told to start its log. */
+    private long logStartLsn;
+
     /** The run of the member that counts this group into its grant; zero where none does. */
     long grantIncarnation;
 
@@ -143,11 +146,32 @@ final class Progress {
         return flushes() && !snapshotUnderWay;
     }
 
+    /** The member is told to go on as a log replica, and gives up items that end below an LSN. */
+    void startsLogAbove(long lsn) {
+        rewindTo(lsn + 1);
+        needsSnapshot = false;
+        flushedLsn = 0;
+        logStartLsn = Math.max(logStartLsn, lsn);
+    }
+
+    /**
+     * Returns the LSN of a flush that the member reports, or zero if it may give up these items.
+     * Its report may have crossed the start of its log.
+     */
+    long keptOf(long reportedLsn) {
+        return reportedLsn < logStartLsn ? 0 : reportedLsn;
+    }
+
+    /** Only the last report of a log replica counts, since it does not ask for items it loses. */
+    void reportsFlushed(long lsn) {
+        flushedLsn = Math.max(storesItems ? flushedLsn : 0, keptOf(lsn));
+    }
+
     /** Whether the member says more than it has said before. */
     boolean isNews(GroupMessage.Accepted accepted) {
         return accepted.lsn() > matchLsn
                 || accepted.committedLsn() > committedLsn
-                || accepted.flushedLsn() > flushedLsn
+                || keptOf(accepted.flushedLsn()) > flushedLsn
                 || accepted.grantIncarnation() != grantIncarnation;
     }
 

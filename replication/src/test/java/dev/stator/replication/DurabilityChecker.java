@@ -141,9 +141,11 @@ final class DurabilityChecker {
     void elected(SimulatedNode node, Ballot ballot) {
         ReplicationGroup group = node.group();
         firstBaseLsns.put(ballot, group.baseLsn());
+        Member storing = new Member(node.id, Member.Role.STORAGE);
         require(
                 node.hasItems()
-                        && group.members().contains(new Member(node.id, Member.Role.STORAGE)),
+                        && (group.configuration().members().contains(storing)
+                                || group.configuration().successors().contains(storing)),
                 node,
                 "leads, and is no storage replica with items",
                 group.configuration());
