@@ -58,6 +58,7 @@ class NamesTest {
                     "Replication",
                     "Leases",
                     "Reconfiguration",
+                    "Roles",
                     "Refilling",
                     "Copying",
                     "Repairing",
@@ -173,7 +174,14 @@ class NamesTest {
             SequencedSet<String> actions = operators(module);
             actions.retainAll(List.of(next.group(1).split("\\W+")));
             actions.removeAll(
-                    List.of("Min", "Max", "FlushedByTwo", "Quorum", "Acceptance", "ItemsOf"));
+                    List.of(
+                            "Min",
+                            "Max",
+                            "Highest",
+                            "FlushedByTwo",
+                            "Quorum",
+                            "Acceptance",
+                            "ItemsOf"));
             assertThat(actions).hasSizeGreaterThan(4);
             List<String> named =
                     table().stream()
