@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,15 @@ public final class SimulatedNetwork {
     public final class Cut {
         private final Set<Link> links = new HashSet<>();
 
+        private BiPredicate<NodeId, NodeId> rule = (_, _) -> false;
+
         private Cut() {}
+
+        /** Cuts each direction that a rule names, also those of nodes that join later. */
+        public Cut where(BiPredicate<NodeId, NodeId> cutsFromTo) {
+            rule = cutsFromTo;
+            return this;
+        }
 
         /** Cuts one direction more. */
         public Cut link(NodeId from, NodeId to) {
@@ -180,7 +189,7 @@ public final class SimulatedNetwork {
             return true;
         }
         Link link = new Link(from, to);
-        return cuts.stream().noneMatch(cut -> cut.links.contains(link));
+        return cuts.stream().noneMatch(cut -> cut.links.contains(link) || cut.rule.test(from, to));
     }
 
     void send(Envelope envelope) {

@@ -114,7 +114,10 @@ public record GrayFailure(
         simulation.happened(flicker.isPresent() ? RareEvent.ZONE_FLICKERS : RareEvent.ZONE_SICK);
         long endNanos = simulation.nowNanos() + lengthNanos;
         while (simulation.nowNanos() < endNanos && !simulation.stopped()) {
-            SimulatedNetwork.Cut cut = cut(cluster);
+            SimulatedNetwork.Cut cut =
+                    cluster.network()
+                            .cut()
+                            .where((from, to) -> cuts(cluster.node(from), cluster.node(to)));
             runTurn(simulation, flicker.map(Flicker::cutMillis), endNanos, random);
             cut.mend();
             runTurn(simulation, flicker.map(Flicker::wholeMillis), endNanos, random);
@@ -129,19 +132,6 @@ public record GrayFailure(
                         .map(nanos -> simulation.nowNanos() + nanos)
                         .orElse(endNanos);
         simulation.runUntil(Math.min(untilNanos, endNanos));
-    }
-
-    /** Also cuts the machines that may join meanwhile. */
-    private SimulatedNetwork.Cut cut(SimulatedCluster cluster) {
-        List<SimulatedNode> machines = new ArrayList<>(cluster.nodes());
-        machines.addAll(cluster.apart());
-        SimulatedNetwork.Cut cut = cluster.network().cut();
-        for (SimulatedNode from : machines) {
-            machines.stream()
-                    .filter(to -> cuts(from, to))
-                    .forEach(to -> cut.link(from.id(), to.id()));
-        }
-        return cut;
     }
 
     @Override
