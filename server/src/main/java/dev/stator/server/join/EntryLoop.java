@@ -43,6 +43,11 @@ final class EntryLoop implements EntryPort {
         }
     }
 
+    /** Drops the messages that have waited. No question may be unanswered. */
+    void dropMessages() {
+        events.clear();
+    }
+
     /**
      * Waits for the next event or timer, and runs it. A reply that has come precedes its timeout.
      */

@@ -85,6 +85,7 @@ public final class NodeStart {
      */
     public Entered enter(NodeFiles files, int shards)
             throws StartException, IOException, InterruptedException {
+        loop.dropMessages(); // They may be hours old, if the files have waited for room.
         Candidate self = new Candidate(files.nodeId(), shards, UUID.randomUUID());
         return await(then -> entry.enter(files.disk(), self, then));
     }

@@ -44,6 +44,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All machines, and the network between them. */
@@ -164,7 +165,7 @@ public final class SimulatedCluster {
                 new Entries(
                         simulation,
                         new HelloNetwork(simulation, new Links()),
-                        new MembershipChecker(this::servedGroupsOf),
+                        new MembershipChecker(this::groupsOf),
                         setup.shards(),
                         setup.bug());
         List<ClusterNode> places = new ArrayList<>();
@@ -361,15 +362,15 @@ public final class SimulatedCluster {
         nodes.put(node.id(), node);
     }
 
-    private SortedSet<GroupId> servedGroupsOf(NodeId member) {
+    private SortedSet<GroupId> groupsOf(NodeId member, Predicate<ReplicaStatus> isAsked) {
         SortedSet<GroupId> groups = new TreeSet<>();
         listed.stream()
                 .flatMap(node -> node.replicas().stream())
-                .filter(leader ->
-                        leader.serves()
-                                && leader.configuration().all().stream()
-                                        .anyMatch(each -> each.node().equals(member)))
-                .forEach(leader -> groups.add(leader.group()));
+                .filter(isAsked)
+                .filter(replica ->
+                        replica.configuration().all().stream()
+                                .anyMatch(each -> each.node().equals(member)))
+                .forEach(replica -> groups.add(replica.group()));
         return groups;
     }
 

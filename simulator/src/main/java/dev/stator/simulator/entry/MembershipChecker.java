@@ -1,5 +1,6 @@
 package dev.stator.simulator.entry;
 
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.GroupId;
@@ -14,19 +15,19 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Checks each node that enters the cluster, before its roles start.
  *
  * <ul>
  *   <li>All disks that hold a genesis hold the same one.
- *   <li>A name belongs to one identity at a time.
+ *   <li>Lists of nodes that have the same version give a name to the same identity.
  *   <li>A node that keeps its identity on a new disk knows each group in which it may have voted.
  * </ul>
  */
 public final class MembershipChecker {
-    private final Function<NodeId, SortedSet<GroupId>> servedGroupsOf;
+    private final Groups groups;
 
     /** The genesis on each machine's present disk, by the machine's name. */
     private final SortedMap<String, Genesis> held = new TreeMap<>();
@@ -36,11 +37,13 @@ public final class MembershipChecker {
 
     private NodeList newest = new NodeList(0, List.of());
 
-    /**
-     * @param servedGroupsOf returns the groups whose leaders serve, and have the node as a member
-     */
-    public MembershipChecker(Function<NodeId, SortedSet<GroupId>> servedGroupsOf) {
-        this.servedGroupsOf = servedGroupsOf;
+    /** Finds the groups in which one of the asked replicas has the node as a member. */
+    public interface Groups {
+        SortedSet<GroupId> of(NodeId node, Predicate<ReplicaStatus> isAsked);
+    }
+
+    public MembershipChecker(Groups groups) {
+        this.groups = groups;
     }
 
     /** Notes a list of nodes that some node has. */
@@ -65,7 +68,7 @@ public final class MembershipChecker {
         held.remove(node.name());
         forgotten
                 .computeIfAbsent(node.node(), _ -> new TreeSet<>())
-                .addAll(servedGroupsOf.apply(node.node()));
+                .addAll(groups.of(node.node(), _ -> true));
         if (held.isEmpty()) {
             newest = new NodeList(0, List.of());
         }
@@ -116,17 +119,17 @@ public final class MembershipChecker {
     }
 
     private Optional<String> forgottenVotes(ClusterNode node, OptionalLong lastGroupLost) {
-        SortedSet<GroupId> groups = forgotten.get(node.node());
-        if (groups == null) {
+        SortedSet<GroupId> before = forgotten.get(node.node());
+        if (before == null) {
             return Optional.empty();
         }
         String promise = "a node with a new disk must not vote until its leaders readmit it, but ";
         if (lastGroupLost.isEmpty()) {
             return Optional.of(promise + node.name() + " does not know that its disk is new");
         }
-        return servedGroupsOf.apply(node.node()).stream()
+        return groups.of(node.node(), ReplicaStatus::serves).stream()
                 .filter(group ->
-                        groups.contains(group) && group.value() > lastGroupLost.getAsLong())
+                        before.contains(group) && group.value() > lastGroupLost.getAsLong())
                 .findFirst()
                 .map(group ->
                         promise + node.name() + " does not know that it was a member of " + group);

@@ -3,6 +3,7 @@ package dev.stator.simulator.fault;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * Crashes a node while it enters its cluster. That takes a few messages and syncs, which a crash at
@@ -17,8 +18,12 @@ public final class EntryCrashes {
 
     private EntryCrashes() {}
 
-    /** Aims at a node that has just been started: between two messages, or within a write. */
-    public static void aimAt(SimulatedNode node, SplittableRandom random) {
+    /**
+     * Aims at a node that has just been started: between two messages, or within a write.
+     *
+     * @param active whether faults still come
+     */
+    public static void aimAt(SimulatedNode node, SplittableRandom random, BooleanSupplier active) {
         if (random.nextBoolean()) {
             SimulatedDisk.Fault[] faults = SimulatedDisk.Fault.values();
             node.entrance()
@@ -31,7 +36,7 @@ public final class EntryCrashes {
                 .after(
                         random.nextLong(DELAY_NANOS_MAX >> random.nextInt(DELAY_HALVINGS_MAX)),
                         () -> {
-                            if (node.isEntering()) {
+                            if (active.getAsBoolean() && node.isEntering()) {
                                 node.crash(kind);
                             }
                         });

@@ -90,7 +90,7 @@ public final class FormationFaults {
         } else if (dice > 20 && !node.isUp() && !node.isEntering()) {
             start(node);
             if (kinds.contains(Fault.CRASH) && random.nextInt(3) == 0) {
-                EntryCrashes.aimAt(node, random);
+                EntryCrashes.aimAt(node, random, () -> true); // The forming starts it again.
             }
         }
     }

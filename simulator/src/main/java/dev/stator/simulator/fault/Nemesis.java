@@ -192,7 +192,7 @@ public final class Nemesis {
         if (active && strikesLeft > 0 && swarm.brings(Fault.CRASH) && random.nextBoolean()) {
             strikesLeft--;
             counts.merge(Fault.CRASH, 1L, Long::sum);
-            EntryCrashes.aimAt(node, random);
+            EntryCrashes.aimAt(node, random, () -> active);
         }
     }
 

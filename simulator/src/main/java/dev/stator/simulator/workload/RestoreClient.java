@@ -142,11 +142,10 @@ public final class RestoreClient {
         if (sources.contains(source)) {
             return RestoreOverrides.NONE;
         }
-        OnDemandThroughput unlimited =
-                new OnDemandThroughput(OptionalLong.of(-1), OptionalLong.of(-1));
+        OnDemandThroughput least = new OnDemandThroughput(OptionalLong.empty(), OptionalLong.of(1));
         return new RestoreOverrides(
                 Optional.empty(),
-                new ThroughputSettings(Optional.empty(), Optional.of(unlimited), Optional.empty()),
+                new ThroughputSettings(Optional.empty(), Optional.of(least), Optional.empty()),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
