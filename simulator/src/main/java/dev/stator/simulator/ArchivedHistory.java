@@ -10,6 +10,7 @@ import dev.stator.model.admin.ControlCall;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -270,7 +271,7 @@ final class ArchivedHistory {
     }
 
     private void violation(String what) {
-        checkers.violations().add(ArchiveChecker.NAME, what);
+        checkers.violations().add(Property.ARCHIVE, what);
     }
 
     String summary() {

@@ -10,6 +10,7 @@ import dev.stator.simulator.check.HealedRecordsChecker;
 import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
 import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.ReplicasEqualChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -86,7 +87,7 @@ final class ChecksAtRest {
         FinalReading reading = workload.readEverything();
         simulation.runUntil(reading::done, READING_NANOS_MAX);
         if (!reading.done() && !simulation.stopped()) {
-            checkers.violations().add("progress", "the items cannot be read at the end");
+            checkers.violations().add(Property.PROGRESS, "the items cannot be read at the end");
         }
         mixture.throttling.ifPresent(ThrottledHistory::end);
         mixture.vectors.ifPresent(VectorClient::checkAtRest);
@@ -105,7 +106,7 @@ final class ChecksAtRest {
         mapped.ifPresent(TriggerClient::finish);
         mixture.archive.ifPresent(ArchivedHistory::restoreLast);
         PreparedItemsChecker.held(cluster, groups())
-                .ifPresent(held -> checkers.violations().add("prepared items", held));
+                .ifPresent(held -> checkers.violations().add(Property.PREPARED_ITEMS, held));
         awaitReplicas();
     }
 
@@ -124,7 +125,7 @@ final class ChecksAtRest {
         mixture.regions.ifPresent(GlobalHistory::removeOtherRegions);
         awaitBesideMoves(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
         AtRestChecker.unsettled(cluster)
-                .ifPresent(what -> checkers.violations().add("at rest", what));
+                .ifPresent(what -> checkers.violations().add(Property.AT_REST, what));
     }
 
     private void awaitReplicas() {

@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -50,7 +51,7 @@ final class LargeCluster {
         ManyPartitions partitions = new ManyPartitions(workload, size.partitions());
         simulation.runUntil(workload::tablesReady, nanosMax);
         if (!workload.tablesReady()) {
-            violations.add("progress", "the many tables do not come into being");
+            violations.add(Property.PROGRESS, "the many tables do not come into being");
             return;
         }
         simulation.note("%d partitions are there".formatted(size.partitions()));
@@ -70,7 +71,7 @@ final class LargeCluster {
         partitions.fill();
         simulation.runUntil(partitions::isFilled, nanosMax);
         if (!partitions.isFilled()) {
-            violations.add("progress", "not all partitions take a write");
+            violations.add(Property.PROGRESS, "not all partitions take a write");
         }
     }
 
@@ -94,7 +95,9 @@ final class LargeCluster {
         }
         node.unhealed()
                 .ifPresentOrElse(
-                        group -> violations.add("healing", "group " + group + " lacks a replica"),
+                        group ->
+                                violations.add(
+                                        Property.HEALING, "group " + group + " lacks a replica"),
                         () -> {
                             simulation.note("the node that was lost is made up for");
                             figures.add(

@@ -68,7 +68,7 @@ final class Mixture {
     final Optional<PolicyClient> policies;
 
     /** The feature level that the cluster begins at. */
-    final int firstLevel;
+    private final int firstLevel;
 
     /** For the choices of the history's own steps. */
     final SplittableRandom random;

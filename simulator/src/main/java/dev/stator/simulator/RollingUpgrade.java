@@ -1,6 +1,7 @@
 package dev.stator.simulator;
 
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -19,7 +20,6 @@ import java.util.SplittableRandom;
  * and then begins anew.
  */
 final class RollingUpgrade {
-    private static final String NAME = "upgrade";
     private static final long SECOND = 1_000_000_000L;
     private static final long POLL_NANOS = SECOND / 10;
     private static final long DOWN_NANOS_MAX = SECOND;
@@ -144,7 +144,7 @@ final class RollingUpgrade {
         simulation.runUntil(waiting::isEmpty, FINISH_NANOS_MAX);
         if (!waiting.isEmpty() && !simulation.stopped()) {
             violations.add(
-                    NAME,
+                    Property.UPGRADE,
                     "%s does not start with the version of level %d"
                             .formatted(
                                     waiting.getFirst().node().name(), waiting.getFirst().level()));
@@ -160,7 +160,8 @@ final class RollingUpgrade {
         for (SimulatedNode node : members) {
             if (node.isUp() && versions.inForceAt(node) < FeatureLevel.HIGHEST) {
                 violations.add(
-                        NAME, node.name() + " stays at feature level " + versions.inForceAt(node));
+                        Property.UPGRADE,
+                        node.name() + " stays at feature level " + versions.inForceAt(node));
                 return;
             }
         }

@@ -10,6 +10,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.replication.GroupId;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * heal it.
  */
 final class ScrubbedHistory {
-    private static final String NAME = "scrub";
     private static final long HEALING_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private final SimulatedCluster cluster;
@@ -74,7 +74,8 @@ final class ScrubbedHistory {
                 && node.equals(Optional.of(wrong.node()))) {
             isFound = true;
         } else {
-            violations.add(NAME, "a false alarm in group %s: %s".formatted(group, finding));
+            violations.add(
+                    Property.SCRUB, "a false alarm in group %s: %s".formatted(group, finding));
         }
     }
 
@@ -96,7 +97,7 @@ final class ScrubbedHistory {
             simulation.runUntil(() -> isHealed(row), HEALING_NANOS_MAX);
             if (!simulation.stopped() && !isHealed(row)) {
                 violations.add(
-                        NAME,
+                        Property.SCRUB,
                         "the wrong row of group %s on %s is not healed"
                                 .formatted(row.group(), row.node().name()));
             }

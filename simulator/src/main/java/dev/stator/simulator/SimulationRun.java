@@ -2,6 +2,7 @@ package dev.stator.simulator;
 
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -12,7 +13,6 @@ import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.FormationFaults;
 import dev.stator.simulator.feature.Feature;
-import dev.stator.simulator.feature.FeatureFlags;
 import dev.stator.simulator.feature.Pairs;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.recovery.Incident;
@@ -22,7 +22,6 @@ import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -87,10 +86,6 @@ public final class SimulationRun {
         this.workload = mixture.workload;
     }
 
-    int firstLevel() {
-        return mixture.firstLevel;
-    }
-
     /** Runs the history of any seed, also a {@link RecoveryHistory}. */
     static Verdict verdictOf(long seed, RunOptions options, Trace trace) {
         Set<Feature> features = options.featuresOf(seed);
@@ -109,9 +104,9 @@ public final class SimulationRun {
                 violations,
                 trace.digest(),
                 List.of(
-                        featuresOf(features),
+                        Summary.featuresOf(features),
                         "incidents  " + history.incidents(),
-                        extentOf(simulation)),
+                        Summary.extentOf(simulation)),
                 new Verdict.Extent(
                         history.incidents().size(),
                         simulation.nowNanos(),
@@ -144,7 +139,7 @@ public final class SimulationRun {
         if (mixture.has(Feature.FORMATION) && mixture.large.isEmpty()) {
             new FormationFaults(cluster, mixture.options.faults())
                     .form()
-                    .ifPresent(broken -> checkers.violations().add("progress", broken));
+                    .ifPresent(broken -> checkers.violations().add(Property.PROGRESS, broken));
         }
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(START_NANOS);
@@ -154,7 +149,7 @@ public final class SimulationRun {
         mixture.addTables();
         simulation.runUntil(workload::tablesReady, CREATION_NANOS_MAX);
         if (!workload.tablesReady()) {
-            checkers.violations().add("progress", "the tables do not come into being");
+            checkers.violations().add(Property.PROGRESS, "the tables do not come into being");
             return false;
         }
         mixture.large.ifPresent(all -> all.build(workload));
@@ -206,104 +201,24 @@ public final class SimulationRun {
         mixture.large.ifPresent(LargeCluster::awaitHealing);
     }
 
-    private String faults() {
-        StringBuilder text = new StringBuilder();
-        mixture.nemesis
-                .counts()
-                .forEach((kind, count) ->
-                        text.append(text.isEmpty() ? "" : ", ")
-                                .append(kind.optionName())
-                                .append(' ')
-                                .append(count));
-        return text.isEmpty() ? "none" : text.toString();
-    }
-
     private Verdict verdict() {
-        List<String> summary = new ArrayList<>();
-        summary.add(featuresOf(mixture.features));
-        summary.add("requests   " + workload.tally());
-        summary.add("faults     " + faults());
-        mixture.large.ifPresent(all -> summary.addAll(all.figures()));
-        summary.add(
-                String.format(
-                        Locale.ROOT,
-                        "cluster    %d entries committed, %d times a new leader, %d starts of"
-                                + " nodes, %d messages lost, %d repeated",
-                        checkers.log().entries(),
-                        checkers.serving().leaders(),
-                        cluster.nodes().stream().mapToLong(SimulatedNode::starts).sum(),
-                        cluster.network().lost(),
-                        cluster.network().repeated()));
-        summary.add(
-                String.format(
-                        Locale.ROOT,
-                        "checked    %d calls on %d items, %d items written once, %d entries,"
-                                + " %d lease reads, %d eventual reads, the stalest by %.1f s,"
-                                + " %d tables made and deleted, %d items undecided",
-                        checkers.history().operations(),
-                        checkers.history().items().size(),
-                        checkers.acknowledged().inserts(),
-                        checkers.prefix().entries(),
-                        checkers.leaseReads().reads(),
-                        checkers.eventual().reads(),
-                        checkers.eventual().stalestNanos() / (double) SECOND,
-                        workload.tablesUsed(),
-                        checkers.undecidedItems()));
-        if (mixture.has(Feature.INDEXES)) {
-            summary.add(
-                    "indexes    %d entries read, %d walks compared with the table"
-                            .formatted(
-                                    checkers.indexes().entriesSeen(),
-                                    checkers.indexes().walksCompared()));
-        }
-        if (mixture.has(Feature.TRANSACTIONS)) {
-            summary.add(
-                    "serialized %d requests, of which an order was sought"
-                            .formatted(checkers.serializability().transactions()));
-        }
-        if (mixture.has(Feature.EXPIRY)) {
-            summary.add(
-                    "expiry     %d items deleted after their time"
-                            .formatted(checkers.expiries().expiredItems()));
-        }
-        mixture.vectors.ifPresent(_ -> summary.add(checkers.searches().summary()));
-        mixture.archive.ifPresent(archived -> summary.add(archived.summary()));
-        if (mixture.has(Feature.STREAMS)) {
-            summary.add("streams    %d records read".formatted(checkers.streams().records()));
-        }
-        mixture.triggers.ifPresent(_ -> summary.add(checkers.triggers().summary()));
-        mixture.policies.ifPresent(_ -> summary.add(checkers.policies().summary()));
         List<Violation> violations = new ArrayList<>(checkers.violations().found());
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         faults.putAll(mixture.nemesis.counts());
         long strikes = mixture.nemesis.strikes();
         if (mixture.regions.isPresent()) {
             GlobalHistory regions = mixture.regions.get();
-            summary.add(regions.summary());
             violations.addAll(regions.violationsElsewhere());
             regions.faultsElsewhere()
                     .forEach((kind, count) -> faults.merge(kind, count, Long::sum));
             strikes += regions.faultsElsewhere().values().stream().mapToLong(Long::longValue).sum();
         }
-        summary.add(extentOf(simulation));
         return new Verdict(
                 seed,
                 violations,
                 trace.digest(),
-                summary,
+                new Summary(mixture).lines(),
                 new Verdict.Extent(
                         strikes, simulation.nowNanos(), simulation.events(), faults, met));
-    }
-
-    private static String featuresOf(Set<Feature> features) {
-        return "features   " + (features.isEmpty() ? "none" : FeatureFlags.namesOf(features));
-    }
-
-    private static String extentOf(Simulation simulation) {
-        return String.format(
-                Locale.ROOT,
-                "simulated  %.1f s in %d events",
-                simulation.nowNanos() / (double) SECOND,
-                simulation.eventsRun());
     }
 }

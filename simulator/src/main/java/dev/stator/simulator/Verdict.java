@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.fault.Fault;
@@ -41,7 +42,9 @@ public record Verdict(
     static Verdict broken(long seed, ExecutionException failure) {
         return new Verdict(
                 seed,
-                List.of(new Violation("simulator", "it has failed itself: " + failure.getCause())),
+                List.of(
+                        new Violation(
+                                Property.SIMULATOR, "it has failed itself: " + failure.getCause())),
                 "none",
                 List.of(),
                 new Extent(0, 0, new EventCounts(), Map.of(), Set.of()));

@@ -9,6 +9,7 @@ import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -22,25 +23,23 @@ class ArchivedHistoryTest {
     private static final RunOptions SHORT =
             RunOptions.DEFAULT.withFaultSeconds(6).withClients(2).withOnly(Feature.ARCHIVE);
 
-    /** An even seed has the scrub too, with the archive as its witness. */
+    /** The scrub has the archive as its witness. */
     @Test
     void partitionsAreRebuiltAndTablesRestored() {
-        long seed = 2_000_042;
-        RunOptions options = SHORT.withFaultSeconds(10);
+        long seed = 1;
+        RunOptions options = SHORT.withFaultSeconds(10).with(Feature.SCRUB);
         Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
 
-        assertThat(verdict.violations())
-                .as("./stator-simulator --seed %d --seconds 10 --clients 2", seed)
-                .isEmpty();
+        assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
         assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
     }
 
-    /** The search passes over histories in which partitions split or leaders hand over. */
+    /** The search passes over histories in which leaders hand over. */
     @Test
     void withoutFaultsEachEntryIsUploadedOnce() {
         RunOptions options = SHORT.withFaultSeconds(10).withFaults(List.of());
         long repeated = -1;
-        for (long seed = 2_000_004; repeated != 0 && seed < 2_000_004 + SEEDS_MAX; seed++) {
+        for (long seed = 1; repeated != 0 && seed <= SEEDS_MAX; seed++) {
             Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
             long entries = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED);
             repeated = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED_AGAIN);
@@ -67,15 +66,18 @@ class ArchivedHistoryTest {
                         .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);
 
         assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();
-        assertThat(caught.orElseThrow().violations().getFirst().checker()).matches(checker);
+        assertThat(caught.orElseThrow().violations().getFirst().property().toString())
+                .matches(checker);
     }
 
     /** A clock goes back before the upgrade, while a transaction is prepared and a base begins. */
     @Test
     void noMomentIsOfferedWhoseRefusalAnOldManifestCannotKeep() {
-        Verdict verdict =
-                new SimulationRun(2_000_054, RunOptions.DEFAULT, new Trace(0, _ -> {})).run();
-
-        assertThat(verdict.violations()).as("./stator-simulator --seed 2000054").isEmpty();
+        RunOptions options =
+                RunOptions.DEFAULT
+                        .withOnly(Feature.ARCHIVE, Feature.TRANSACTIONS)
+                        .withUpgradeFrom(OptionalInt.of(9));
+        Verdict verdict = new SimulationRun(2_000_054, options, new Trace(0, _ -> {})).run();
+        assertThat(verdict.violations()).as(options.command(2_000_054)).isEmpty();
     }
 }

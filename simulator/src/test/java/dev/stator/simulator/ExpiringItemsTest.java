@@ -2,7 +2,7 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.simulator.check.ExpiryChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -37,7 +37,8 @@ class ExpiringItemsTest {
                         .flatMap(seed -> sweep.run(seed, seed, () -> true).stream())
                         .map(verdict -> verdict.violations().getFirst().toString())
                         .anyMatch(text ->
-                                text.contains(ExpiryChecker.NAME) && text.contains(finding));
+                                text.contains(Property.TIME_TO_LIVE.text())
+                                        && text.contains(finding));
         assertThat(isCaught).as("%s in %d seeds", bug, SEEDS_MAX).isTrue();
     }
 }

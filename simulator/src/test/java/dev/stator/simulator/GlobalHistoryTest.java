@@ -2,12 +2,13 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.simulator.check.Violation;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.global.GlobalHistory.Incident;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.Optional;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,54 +17,56 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Short histories of several regions; {@code bin/soak} runs those of full length. */
 @Execution(ExecutionMode.CONCURRENT)
 class GlobalHistoryTest {
-    private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(4);
+    private static final int SEEDS_MAX = 6;
+    private static final RunOptions SHORT =
+            RunOptions.DEFAULT.withFaultSeconds(4).withClients(1).withOnly();
 
-    private static Verdict run(long offset, RunOptions options) {
-        return SimulationRun.verdictOf(offset, options, new Trace(0, _ -> {}));
-    }
-
+    /** The search goes on while the incident takes another turn than the one that is looked for. */
     @ParameterizedTest
     @CsvSource({
-        "6, REGION_FENCED",
-        "7, TOMBSTONE_PURGED",
-        "8, DELETIONS_CROSSED",
-        "10, RESTORE_TOLD",
-        "11, DUPLICATE_REFUSED",
-        "14, WRITES_RECONCILED"
+        "OLD_COPY, REGION_FENCED",
+        "CLOCK_JUMP, TOMBSTONE_PURGED",
+        "CROSSED_DELETIONS, DELETIONS_CROSSED",
+        "ONE_WAY_COPY, RESTORE_TOLD",
+        "SECOND_CLUSTER, DUPLICATE_REFUSED",
+        "REMOVED, WRITES_RECONCILED"
     })
-    void regionsConvergeAfterAnIncident(long offset, RareEvent event) {
-        Verdict verdict = run(offset, SHORT);
-
-        assertThat(verdict.violations())
-                .as("./stator-simulator --seed %d --seconds 4", verdict.seed())
-                .isEmpty();
-        assertThat(verdict.extent().events().holes())
-                .doesNotContain(event, RareEvent.TOMBSTONE_PURGED, RareEvent.DIFFERENCE_HEALED);
+    void regionsConvergeAfterAnIncident(Incident incident, RareEvent event) {
+        RunOptions options = SHORT.withIncident(incident);
+        boolean hasHappened = false;
+        for (int round = 0; round < SEEDS_MAX && !hasHappened; round++) {
+            long seed = incident.ordinal() + round;
+            Verdict verdict = SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
+            assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
+            assertThat(verdict.extent().events().holes())
+                    .doesNotContain(RareEvent.TOMBSTONE_PURGED, RareEvent.DIFFERENCE_HEALED);
+            hasHappened = verdict.extent().events().times(event) > 0;
+        }
+        assertThat(hasHappened).as("%s in %d seeds", event, SEEDS_MAX).isTrue();
     }
 
     /** The incidents and the link's late calls show these without any other fault. */
     @ParameterizedTest
     @CsvSource({
-        "SILENCE_AS_REMOVAL, 1",
-        "DROP_UNCHANGED_WRITES, 0",
-        "EXPIRE_WITH_NEW_VERSION, 0",
-        "PURGE_EARLY, 0",
-        "PASS_THE_FENCE, 0",
-        "HIDE_TRIMMED_RECORDS, 1",
-        "OVERSTATE_ARRIVALS, 9",
-        "ADMIT_ANY_TERM, 11"
+        "SILENCE_AS_REMOVAL, AWAY",
+        "DROP_UNCHANGED_WRITES, LATE_REPLICA",
+        "EXPIRE_WITH_NEW_VERSION, LATE_REPLICA",
+        "PURGE_EARLY, LATE_REPLICA",
+        "PASS_THE_FENCE, LATE_REPLICA",
+        "HIDE_TRIMMED_RECORDS, AWAY",
+        "OVERSTATE_ARRIVALS, LARGE_CALLS_LOST",
+        "ADMIT_ANY_TERM, SECOND_CLUSTER"
     })
-    void aPlantedBugIsCaught(PlantedBug bug, long offset) {
-        assertThat(run(offset, SHORT.withFaults(List.of()).withBug(bug)).violations())
-                .map(Violation::checker)
-                .containsAnyOf("versions", "arrivals", "findings", "membership");
-    }
-
-    /** The planted bug ends the history soon after the regions have begun to replicate. */
-    @Test
-    void oneSeedIsOneHistory() {
-        RunOptions options = SHORT.withBug(PlantedBug.DROP_UNCHANGED_WRITES);
-
-        assertThat(run(0, options).digest()).isEqualTo(run(0, options).digest());
+    void aPlantedBugIsCaught(PlantedBug bug, Incident incident) {
+        RunOptions options = SHORT.withFaults(List.of()).withBug(bug).withIncident(incident);
+        Optional<Verdict> caught =
+                new SeedSweep(options, 1, true, _ -> {}).run(1, SEEDS_MAX, () -> true);
+        assertThat(caught.orElseThrow().violations())
+                .map(Violation::property)
+                .containsAnyOf(
+                        Property.VERSIONS,
+                        Property.ARRIVALS,
+                        Property.FINDINGS,
+                        Property.REPLICAS_OF_REGIONS);
     }
 }

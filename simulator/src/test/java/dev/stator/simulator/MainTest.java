@@ -25,7 +25,7 @@ class MainTest {
 
     @Test
     void oneSeedPrintsItsHistoryAndVerdict() {
-        assertThat(run("--seed", "2", "--seconds", "2")).isZero();
+        assertThat(run("--seed", "2", "--seconds", "2", "--without", "all")).isZero();
         assertThat(out.toString())
                 .contains("start of 3 nodes")
                 .contains("faults stop")
@@ -46,7 +46,7 @@ class MainTest {
         };
         assertThat(run(arguments)).isEqualTo(1);
         assertThat(out.toString())
-                .contains("VIOLATED")
+                .contains("VIOLATED", "promised: ", "happened: ")
                 .containsPattern(
                         "replay: ./stator-simulator --seed \\d+ --faults none --seconds \\d+"
                                 + " --plant READ_FROM_ANY_REPLICA");
@@ -54,7 +54,10 @@ class MainTest {
 
     @Test
     void aLargeClusterMakesUpForANodeThatIsLost() {
-        int exit = run("--seed 1 --nodes 9 --partitions 70 --seconds 3 --clients 4".split(" "));
+        int exit =
+                run(
+                        "--seed 1 --nodes 9 --partitions 70 --seconds 3 --clients 4 --without all"
+                                .split(" "));
         assertThat(exit).as(out.toString()).isZero();
         assertThat(out.toString())
                 .contains("start of 9 nodes", "70 partitions are there", "fill 70")
@@ -66,6 +69,13 @@ class MainTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "--with gremlins | --with knows no 'gremlins'.",
+                "--with scrub --without scrub | A history cannot be with and without scrub.",
+                "--with triggers --without streams | A history with triggers has streams too.",
+                "--with recovery,regions | A recovery history has no regions.",
+                "--incident AWAY --without regions | A history cannot be with and without regions.",
+                "--incident FLOOD | --incident knows no 'FLOOD'.",
+                "--nodes 6 --partitions 1 --upgrade-from 9 | A cluster of --nodes can have only",
                 "--nodes 50 | --nodes and --partitions go together.",
                 "--nodes 5 --partitions 100 | --nodes must be from 6 to 100, not 5.",
                 "--nodes 101 --partitions 100 | --nodes must be from 6 to 100, not 101.",
@@ -73,7 +83,7 @@ class MainTest {
                 "--nodes 6 --partitions 20001 | --partitions must be from 1 to 20000, not 20001.",
                 "--nodes 100 --partitions 20000 --jobs 10000 | set -Xmx in STATOR_JAVA_OPTS."
             })
-    void aSizeBeyondTheLimitsIsRefused(String arguments, String reason) {
+    void whatNoHistoryCanBeIsRefused(String arguments, String reason) {
         assertThat(run(("--seed 1 " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(reason).hasLineCount(1);
     }
@@ -95,6 +105,8 @@ class MainTest {
                                 Main.class.getName(),
                                 flag,
                                 "1",
+                                "--without",
+                                "all",
                                 "--clients",
                                 "1000000")
                         .redirectErrorStream(true)

@@ -150,7 +150,7 @@ class PlantedBugTest {
                                 () -> true);
         assertThat(caught).as("%s in %d seeds", bug, search.seedsMax()).isPresent();
         if (SEEN_AT_PORTS.containsKey(bug)) {
-            assertThat(caught.orElseThrow().violations().getFirst().checker())
+            assertThat(caught.orElseThrow().violations().getFirst().property().toString())
                     .isEqualTo(SEEN_AT_PORTS.get(bug));
         }
         Verdict verdict = caught.orElseThrow();
@@ -158,7 +158,7 @@ class PlantedBugTest {
                 "%s is caught at seed %d by %s; %s%n",
                 bug,
                 verdict.seed(),
-                verdict.violations().getFirst().checker(),
+                verdict.violations().getFirst().property().toString(),
                 verdict.summary().getLast());
     }
 

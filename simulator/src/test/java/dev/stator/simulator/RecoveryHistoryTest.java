@@ -2,11 +2,11 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.recovery.Incident;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,79 +26,70 @@ class RecoveryHistoryTest {
         return SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
     }
 
-    /** Returns the histories that begin with an incident. Only the first goes on with others. */
-    private static Stream<Verdict> historiesOf(Incident incident, PlantedBug bug) {
-        RunOptions options = RunOptions.DEFAULT.withBug(bug).withIncident(incident);
-        return LongStream.range(
-                        0, bug == PlantedBug.NONE ? SEEDS_OF_EACH_INCIDENT : SEARCHED_SEEDS_MAX)
-                .mapToObj(round -> run(round, round == 0 ? options : options.withStrikesMax(1)));
+    private static RunOptions beginningWith(Incident incident) {
+        return RunOptions.DEFAULT.withIncident(incident);
     }
 
+    private static void passes(long seed, RunOptions options) {
+        assertThat(run(seed, options).violations()).as(options.command(seed)).isEmpty();
+    }
+
+    /** Only the first history goes on with other incidents. */
     @ParameterizedTest
     @EnumSource(Incident.class)
     void everyClaimHolds(Incident incident) {
-        historiesOf(incident, PlantedBug.NONE)
-                .forEach(verdict ->
-                        assertThat(verdict.violations())
-                                .as("./stator-simulator --seed %d", verdict.seed())
-                                .isEmpty());
+        long first = (long) incident.ordinal() * SEEDS_OF_EACH_INCIDENT;
+        passes(first, beginningWith(incident));
+        for (int round = 1; round < SEEDS_OF_EACH_INCIDENT; round++) {
+            passes(first + round, beginningWith(incident).withStrikesMax(1));
+        }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "DELETE_DOUBTED_OBJECT, WRONG_ANSWERS, durability",
-        "HIDE_LOST_BACKUPS, DAMAGE, claims",
-        "HIDE_LOST_WINDOWS, DAMAGE, losses",
-        "LOAD_SKIPS_ITEM, TRANSFER, contents"
+        "DELETE_DOUBTED_OBJECT, WRONG_ANSWERS, DURABILITY",
+        "HIDE_LOST_BACKUPS, DAMAGE, CLAIMS",
+        "HIDE_LOST_WINDOWS, DAMAGE, LOSSES",
+        "LOAD_SKIPS_ITEM, TRANSFER, CONTENTS"
     })
-    void theSameHistoriesCatchAPlantedBug(PlantedBug bug, Incident incident, String rule) {
+    void theSameHistoriesCatchAPlantedBug(PlantedBug bug, Incident incident, Property broken) {
+        RunOptions options = beginningWith(incident).withBug(bug).withStrikesMax(1);
         assertThat(
-                        historiesOf(incident, bug)
+                        LongStream.rangeClosed(1, SEARCHED_SEEDS_MAX)
+                                .mapToObj(seed -> run(seed, options))
                                 .flatMap(verdict -> verdict.violations().stream())
-                                .filter(violation -> violation.checker().equals(rule))
-                                .findFirst())
-                .isPresent();
+                                .anyMatch(violation -> violation.property() == broken))
+                .isTrue();
     }
 
     @Test
     void clocksThatJumpBeyondThePeriodOfATableExpireNothing() {
-        assertThat(run(3_000_053, RunOptions.DEFAULT.withStrikesMax(1)).violations())
-                .as("./stator-simulator --seed 3000053")
-                .isEmpty();
+        passes(3_000_053, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(1));
     }
 
     @Test
     void aTableThatWasTooLargeGetsAWindowAgainThoughItsBackupIsDatedAhead() {
-        assertThat(run(3_000_243, RunOptions.DEFAULT).violations())
-                .as("./stator-simulator --seed 3000243")
-                .isEmpty();
+        passes(3_000_243, beginningWith(Incident.CLOCK_AHEAD));
     }
 
     @Test
     void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
-        assertThat(run(3_000_226, RunOptions.DEFAULT.withStrikesMax(2)).violations())
-                .as("./stator-simulator --seed 3000226")
-                .isEmpty();
+        passes(3_000_226, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
     }
 
     @Test
     void aNewEpochSoonAfterACorrectionGivesNoMomentBeforeItsBeginning() {
-        assertThat(run(3_000_283, RunOptions.DEFAULT.withStrikesMax(2)).violations())
-                .as("./stator-simulator --seed 3000283")
-                .isEmpty();
-    }
-
-    @Test
-    void oneSeedIsOneHistory() {
-        long seed = 1;
-        RunOptions options = RunOptions.DEFAULT.withStrikesMax(1);
-        assertThat(run(seed, options).digest()).isEqualTo(run(seed, options).digest());
+        passes(3_000_283, beginningWith(Incident.RETENTION).withStrikesMax(2));
     }
 
     @Test
     void clocksThatFallBehindAfterAPauseAndReturnLeaveNoMomentWithLaterWrites() {
-        assertThat(run(3_000_135, RunOptions.DEFAULT).violations())
-                .as("./stator-simulator --seed 3000135")
-                .isEmpty();
+        passes(3_000_135, beginningWith(Incident.COPY_FIRST));
+    }
+
+    @Test
+    void oneSeedIsOneHistory() {
+        RunOptions options = beginningWith(Incident.DISASTER_BESIDE_COPY).withStrikesMax(1);
+        assertThat(run(1, options).digest()).isEqualTo(run(1, options).digest());
     }
 }

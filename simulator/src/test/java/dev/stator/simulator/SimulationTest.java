@@ -2,15 +2,17 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.feature.Feature;
+import dev.stator.simulator.global.GlobalHistory;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,16 +36,16 @@ class SimulationTest {
     /** The digests of the default seeds that have run. */
     private static final Set<String> DIGESTS = ConcurrentHashMap.newKeySet();
 
-    private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8);
+    private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8).withOnly();
+    private static final RunOptions MIXED = RunOptions.DEFAULT.withClients(3);
 
-    private static Verdict run(long seed, RunOptions options) {
-        return new SimulationRun(seed, options, new Trace(0, line -> {})).run();
-    }
-
-    private static void passes(Verdict verdict) {
+    /** Runs a history that must have no violation. */
+    private static Verdict pass(long seed, RunOptions options) {
+        Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
         assertThat(verdict.violations())
-                .as("./stator-simulator --seed %d", verdict.seed())
+                .as(options.without(Feature.RECOVERY).command(seed))
                 .isEmpty();
+        return verdict;
     }
 
     static LongStream defaultSeeds() {
@@ -52,9 +55,8 @@ class SimulationTest {
     @ParameterizedTest
     @MethodSource("defaultSeeds")
     void nothingIsViolatedWhateverGoesWrong(long seed) {
-        Verdict verdict = run(seed, RunOptions.DEFAULT);
+        Verdict verdict = pass(seed, MIXED);
 
-        passes(verdict);
         assertThat(DIGESTS.add(verdict.digest())).as("each seed has a history of its own").isTrue();
     }
 
@@ -71,25 +73,23 @@ class SimulationTest {
     @ValueSource(longs = {23, 114, 100030})
     void seedsThatFoundABugPass(long seed) {
         assertThat(seed).as("run by the other test").isGreaterThan(SEEDS);
-        passes(run(seed, RunOptions.DEFAULT));
+        var _ = pass(seed, RunOptions.DEFAULT.withOnly());
     }
 
     @Test
     void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
-        Verdict verdict = run(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(Feature.SCRUB));
-        passes(verdict);
+        Verdict verdict = pass(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(Feature.SCRUB));
         assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
 
     @Test
     void nothingIsViolatedWhileTablesAndPartitionsThrottle() {
         Verdict verdict =
-                run(
+                pass(
                         1,
                         RunOptions.DEFAULT
                                 .withFaultSeconds(6)
                                 .withOnly(Feature.THROTTLING, Feature.TRANSACTIONS));
-        passes(verdict);
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(
                         RareEvent.REQUEST_THROTTLED,
@@ -99,8 +99,12 @@ class SimulationTest {
 
     @Test
     void vectorSearchesAreExactWhileTheirIndexesSplit() {
-        Verdict verdict = run(557, RunOptions.DEFAULT.withFaultSeconds(4).withClients(1));
-        passes(verdict);
+        Verdict verdict =
+                pass(
+                        1,
+                        SHORT.withFaultSeconds(4)
+                                .withClients(1)
+                                .with(Feature.VECTORS, Feature.SPLITS));
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(RareEvent.CACHED_VECTORS_SEARCHED, RareEvent.INDEX_SPLIT);
     }
@@ -111,8 +115,7 @@ class SimulationTest {
         RunOptions damage = SHORT.withFaults(List.of(Fault.DAMAGE));
         Optional<EventCounts> found =
                 LongStream.rangeClosed(8, 68)
-                        .mapToObj(seed -> run(seed, damage))
-                        .peek(SimulationTest::passes)
+                        .mapToObj(seed -> pass(seed, damage))
                         .map(verdict -> verdict.extent().events())
                         .filter(events -> events.times(RareEvent.TWO_DAMAGED_BESIDE_LOST_DISK) > 0)
                         .filter(events -> events.times(RareEvent.RANGE_REPAIRED) > 0)
@@ -120,17 +123,30 @@ class SimulationTest {
         assertThat(found).isPresent();
     }
 
+    @ParameterizedTest
+    @FieldSource("dev.stator.simulator.cluster.Versions#RELEASED")
+    void aClusterIsUpgradedFromEachReleaseAfterARollback(int level) {
+        Verdict verdict =
+                pass(
+                        level,
+                        SHORT.withClients(2)
+                                .with(Feature.ROLLBACK, Feature.STREAMS)
+                                .withUpgradeFrom(OptionalInt.of(level)));
+        assertThat(verdict.extent().events().times(RareEvent.NODE_ROLLED_BACK)).isPositive();
+    }
+
     @Test
-    void theSeedsOfTheBuildUpgradeFromEveryRelease() {
-        assertThat(
-                        defaultSeeds()
-                                .mapToObj(seed ->
-                                        new SimulationRun(
-                                                        seed,
-                                                        RunOptions.DEFAULT,
-                                                        new Trace(0, _ -> {}))
-                                                .firstLevel()))
-                .containsAll(Versions.RELEASED);
+    void allFeaturesRunInOneHistory() {
+        Feature[] all = EnumSet.complementOf(EnumSet.of(Feature.RECOVERY)).toArray(Feature[]::new);
+        Verdict verdict =
+                pass(
+                        1,
+                        MIXED.withClients(2)
+                                .withOnly(all)
+                                .withIncident(GlobalHistory.Incident.AWAY));
+        assertThat(verdict.extent().met()).hasSizeGreaterThan(5);
+        assertThat(verdict.extent().events().holes())
+                .doesNotContain(RareEvent.GLOBAL_TABLE_TRIGGERED, RareEvent.GLOBAL_TABLE_RESTORED);
     }
 
     @Test
@@ -141,7 +157,12 @@ class SimulationTest {
     /** All that a seed prints. */
     private static List<String> history(long seed) {
         List<String> lines = new ArrayList<>();
-        Verdict verdict = new SimulationRun(seed, SHORT, new Trace(10_000, lines::add)).run();
+        Verdict verdict =
+                new SimulationRun(
+                                seed,
+                                SHORT.withFaultSeconds(3).withClients(1).with(Feature.REGIONS),
+                                new Trace(10_000, lines::add))
+                        .run();
         lines.addAll(verdict.summary());
         lines.add(verdict.digest());
         return lines;
@@ -149,8 +170,8 @@ class SimulationTest {
 
     @Test
     void withoutFaultsNoRequestFails() {
-        Verdict verdict = run(1, SHORT.withFaults(List.of()));
-        assertThat(verdict.violations()).isEmpty();
+        Verdict verdict = pass(1, SHORT.withFaults(List.of()));
+
         assertThat(verdict.summary())
                 .anyMatch(line -> line.startsWith("requests") && !line.contains("unknown"));
     }
@@ -158,9 +179,9 @@ class SimulationTest {
     /** The seed found that a short snapshot slowed writers for as long as a clock was negative. */
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
-        RunOptions few = RunOptions.DEFAULT.withFaults(List.of(Fault.CRASH)).withStrikesMax(2);
-        Verdict verdict = run(3, few);
-        passes(verdict);
+        RunOptions few =
+                RunOptions.DEFAULT.withOnly().withFaults(List.of(Fault.CRASH)).withStrikesMax(2);
+        Verdict verdict = pass(3, few);
         assertThat(verdict.extent().strikes()).isEqualTo(2);
     }
 }

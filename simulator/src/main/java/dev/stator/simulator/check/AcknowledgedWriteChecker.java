@@ -16,7 +16,6 @@ import java.util.TreeMap;
  * <p>Simpler than linearizability and independent of it.
  */
 public final class AcknowledgedWriteChecker {
-    private static final String NAME = "acknowledged writes";
 
     private final Violations violations;
     private final Guarantees guarantees;
@@ -69,12 +68,14 @@ public final class AcknowledgedWriteChecker {
     public void seen(ItemKey key, ItemImage image, long calledNanos, long endedNanos) {
         Insert insert = inserts.get(key);
         if (insert == null) {
-            violations.add(NAME, "a read saw " + key + " " + image + ", which nobody has written");
+            violations.add(
+                    Property.ACKNOWLEDGED_WRITES,
+                    "a read saw " + key + " " + image + ", which nobody has written");
         } else if (!image.present()) {
             absent(key, insert, calledNanos);
         } else if (!image.equals(insert.image) || insert.calledNanos > endedNanos) {
             violations.add(
-                    NAME,
+                    Property.ACKNOWLEDGED_WRITES,
                     "a read saw %s %s, which was written as %s"
                             .formatted(key, image, insert.image));
         } else {
@@ -87,7 +88,8 @@ public final class AcknowledgedWriteChecker {
                 && insert.certainSinceNanos < calledNanos
                 && guarantees.readsAreCurrent(calledNanos)) {
             violations.add(
-                    NAME, "the acknowledged write of %s %s is lost".formatted(key, insert.image));
+                    Property.ACKNOWLEDGED_WRITES,
+                    "the acknowledged write of %s %s is lost".formatted(key, insert.image));
         }
     }
 
@@ -142,12 +144,12 @@ public final class AcknowledgedWriteChecker {
         }
         if (count < counter.acknowledged) {
             violations.add(
-                    NAME,
+                    Property.ACKNOWLEDGED_WRITES,
                     "%s is %d although %d was added and acknowledged"
                             .formatted(key, count, counter.acknowledged));
         } else if (count > counter.attempted) {
             violations.add(
-                    NAME,
+                    Property.ACKNOWLEDGED_WRITES,
                     "%s is %d although only %d was ever added"
                             .formatted(key, count, counter.attempted));
         }

@@ -32,7 +32,6 @@ import java.util.TreeMap;
 
 /** Reads the archive past the faults of its object store, and compares it with the cluster. */
 public final class ArchiveChecker {
-    public static final String NAME = "archive";
 
     /** So little that a read takes several requests for each layer. */
     private static final long READER_BYTES = 64 << 10;
@@ -145,7 +144,7 @@ public final class ArchiveChecker {
                             .narrow(leader.get().origin());
             if (!rows(reader.atLsn(group, replica.range(), lsn)).equals(rows(node, replica))) {
                 violations.add(
-                        NAME,
+                        Property.ARCHIVE,
                         "group %s at LSN %d differs from its replica on %s"
                                 .formatted(group, lsn, node.name()));
             }

@@ -216,7 +216,7 @@ public final class Checkers implements ClusterObserver {
 
     /** Something that clients must never be told. */
     public void unexpectedAnswer(String request, String answer) {
-        violations.add("answers", request + " was answered with " + answer);
+        violations.add(Property.ANSWERS, request + " was answered with " + answer);
     }
 
     /** Checks the items up to the first violation, once all calls have ended. */
@@ -232,7 +232,8 @@ public final class Checkers implements ClusterObserver {
                     simulation.note("too many orders are possible for " + item.getKey());
                 }
                 case LinearizabilityChecker.Result.NotLinearizable(String explanation) ->
-                        violations.add("linearizability", item.getKey() + ": " + explanation);
+                        violations.add(
+                                Property.LINEARIZABILITY, item.getKey() + ": " + explanation);
             }
         }
     }
@@ -338,24 +339,25 @@ public final class Checkers implements ClusterObserver {
     public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
         if (!reason.equals("dropped")) {
             violations.add(
-                    "invariants",
+                    Property.INVARIANTS,
                     "the replica of %s on %s stopped: %s".formatted(group, node.name(), reason));
         }
     }
 
     @Override
     public void failed(SimulatedNode node, Throwable cause) {
-        violations.add("invariants", "on node " + node.name() + ": " + describe(cause));
+        violations.add(Property.INVARIANTS, "on node " + node.name() + ": " + describe(cause));
     }
 
     @Override
     public void cannotStart(SimulatedNode node, Throwable cause) {
-        violations.add("invariants", "node " + node.name() + " cannot start: " + describe(cause));
+        violations.add(
+                Property.INVARIANTS, "node " + node.name() + " cannot start: " + describe(cause));
     }
 
     @Override
     public void brokeMembership(SimulatedNode node, String what) {
-        violations.add("membership", what);
+        violations.add(Property.MEMBERSHIP, what);
     }
 
     /** Returns a failure with the top of its stack. */

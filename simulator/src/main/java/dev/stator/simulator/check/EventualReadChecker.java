@@ -14,7 +14,6 @@ import java.util.List;
  * before the read was called.
  */
 public final class EventualReadChecker {
-    private static final String NAME = "eventual reads";
     private static final double NANOS_PER_SECOND = 1e9;
 
     /**
@@ -49,7 +48,7 @@ public final class EventualReadChecker {
         int index = CommittedVersions.lastIndexOf(all, seen.writeId());
         if (index < 0) {
             violations.add(
-                    NAME,
+                    Property.EVENTUAL_READS,
                     "an eventual read of " + key + " saw " + seen + ", which was never committed");
             return;
         }
@@ -67,7 +66,7 @@ public final class EventualReadChecker {
         stalestNanos = Math.max(stalestNanos, staleNanos);
         if (staleNanos > STALENESS_NANOS_MAX) {
             violations.add(
-                    NAME,
+                    Property.EVENTUAL_READS,
                     "an eventual read of %s saw %s, which it was no more for %.3f s"
                             .formatted(key, seen, staleNanos / NANOS_PER_SECOND));
         }

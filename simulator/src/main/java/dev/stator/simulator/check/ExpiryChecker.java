@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
  * The sets are never iterated.
  */
 public final class ExpiryChecker implements CommittedWrites {
-    public static final String NAME = "time to live";
 
     /** Items that expire later than this from now outlive the history. */
     public static final long FAR_SECONDS = TimeUnit.HOURS.toSeconds(1);
@@ -167,7 +166,7 @@ public final class ExpiryChecker implements CommittedWrites {
             checkInTime(version);
         } else if (!askedFor.contains(version.token())) {
             violations.add(
-                    NAME,
+                    Property.TIME_TO_LIVE,
                     "%s with the time %d is deleted at %d, where %s"
                             .formatted(
                                     version.key(),
@@ -226,7 +225,7 @@ public final class ExpiryChecker implements CommittedWrites {
         long lateMillis = nowMillis() - dueMillis;
         if (lateMillis > lateMillisMax()) {
             violations.add(
-                    NAME,
+                    Property.TIME_TO_LIVE,
                     "%s with the time %d is still there %d ms after it was due"
                             .formatted(version.key(), version.seconds(), lateMillis));
         }
@@ -242,14 +241,16 @@ public final class ExpiryChecker implements CommittedWrites {
     public void told(String table, Optional<Item> removed, boolean byService) {
         if (!table.equals(tableName) || removed.isEmpty()) {
             if (byService) {
-                violations.add(NAME, "a record of " + table + " that is no expiry is told as one");
+                violations.add(
+                        Property.TIME_TO_LIVE,
+                        "a record of " + table + " that is no expiry is told as one");
             }
             return;
         }
         long token = ItemForm.image(removed.get()).token().orElseThrow();
         if (!(byService ? expired : askedFor).contains(token)) {
             violations.add(
-                    NAME,
+                    Property.TIME_TO_LIVE,
                     "the delete of %s is told as that of %s"
                             .formatted(removed.get(), byService ? "the service" : "a client"));
         } else if (byService) {
@@ -261,7 +262,9 @@ public final class ExpiryChecker implements CommittedWrites {
 
     private void checkOneAuthor(long token) {
         if (acknowledged.contains(token) && toldAsExpired.contains(token)) {
-            violations.add(NAME, "a client's delete of v" + token + " is told as an expiry");
+            violations.add(
+                    Property.TIME_TO_LIVE,
+                    "a client's delete of v" + token + " is told as an expiry");
         }
     }
 
@@ -278,6 +281,6 @@ public final class ExpiryChecker implements CommittedWrites {
 
     /** All is quiet, and something does not come to be as it must. */
     public void unsettled(String what) {
-        violations.add(NAME, what);
+        violations.add(Property.TIME_TO_LIVE, what);
     }
 }

@@ -38,7 +38,6 @@ import java.util.function.Predicate;
  * </ul>
  */
 final class FeedChecker {
-    static final String NAME = "feeds";
 
     private final Violations violations;
     private final Map<GroupId, Partition> partitions = new HashMap<>();
@@ -215,6 +214,6 @@ final class FeedChecker {
     }
 
     private void violated(Partition partition, String what) {
-        violations.add(NAME, "group " + partition.origin.group() + " " + what);
+        violations.add(Property.FEEDS, "group " + partition.origin.group() + " " + what);
     }
 }

@@ -31,7 +31,6 @@ import java.util.TreeSet;
  * </ul>
  */
 final class FlushChecker {
-    static final String NAME = "flushes";
 
     private final Violations violations;
 
@@ -208,7 +207,8 @@ final class FlushChecker {
 
         private void violated(GroupId group, String what) {
             violations.add(
-                    NAME, "the replica of group %s on %s %s".formatted(group, node.name(), what));
+                    Property.FLUSHES,
+                    "the replica of group %s on %s %s".formatted(group, node.name(), what));
         }
     }
 }

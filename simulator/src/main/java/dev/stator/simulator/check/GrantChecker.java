@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class GrantChecker implements ShardWatch {
-    static final String NAME = "grants";
 
     private static final double PPM = 1e6;
 
@@ -199,7 +198,7 @@ final class GrantChecker implements ShardWatch {
             boolean isSilent = recovered.contains(group) && nowNanos() - startedNanos < leaseNanos;
             if (!isElected && (isSilent || isBound(known, ballot.owner()))) {
                 violations.add(
-                        NAME,
+                        Property.GRANTS,
                         "%s promises ballot %s of group %s while a grant may run"
                                 .formatted(node.name(), ballot, group));
             }
@@ -229,7 +228,7 @@ final class GrantChecker implements ShardWatch {
                 replica.configuration(),
                 member -> member.equals(node.id()) || grants(peer(member), ballot))) {
             violations.add(
-                    NAME,
+                    Property.GRANTS,
                     "%s serves group %s in ballot %s without the grants of a quorum"
                             .formatted(node.name(), ballot.group(), ballot.ballot()));
         }

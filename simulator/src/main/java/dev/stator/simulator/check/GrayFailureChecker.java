@@ -37,7 +37,6 @@ import java.util.TreeMap;
  * over any broken link may be lost, and a single broken link may fail any request.
  */
 public final class GrayFailureChecker {
-    public static final String NAME = "gray failure";
 
     /** As the guarantees state it. */
     public static final long FAILOVER_NANOS = 4_000_000_000L;
@@ -288,6 +287,6 @@ public final class GrayFailureChecker {
     }
 
     private void violated(String what) {
-        violations.add(NAME, "while " + failure + ", " + what);
+        violations.add(Property.GRAY_FAILURE, "while " + failure + ", " + what);
     }
 }

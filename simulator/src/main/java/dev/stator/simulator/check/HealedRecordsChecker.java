@@ -23,7 +23,6 @@ import java.util.TreeSet;
  * node has. Clients must write no more, and the replicas must have caught up.
  */
 public final class HealedRecordsChecker {
-    private static final String NAME = "healed records";
 
     private HealedRecordsChecker() {}
 
@@ -40,7 +39,9 @@ public final class HealedRecordsChecker {
             for (ReplicaStatus replica : node.replicas()) {
                 GroupId group = replica.group();
                 if (replica.lacksRecords()) {
-                    violations.add(NAME, node.name() + " still waits for records of " + group);
+                    violations.add(
+                            Property.HEALED_RECORDS,
+                            node.name() + " still waits for records of " + group);
                 } else if (replica.whole()) {
                     long appliedLsn = node.position(group).orElseThrow().appliedLsn();
                     SortedSet<Long> lacking =
@@ -51,7 +52,7 @@ public final class HealedRecordsChecker {
                     lacking.removeAll(lsns(List.of(node), group));
                     if (!lacking.isEmpty()) {
                         violations.add(
-                                NAME,
+                                Property.HEALED_RECORDS,
                                 "%s lacks %d records of %s that others have, the first at %d"
                                         .formatted(
                                                 node.name(),

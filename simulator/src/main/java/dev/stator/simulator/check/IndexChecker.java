@@ -22,7 +22,6 @@ import java.util.Set;
  * table's items.
  */
 public final class IndexChecker implements CommittedWrites {
-    private static final String NAME = "indexes";
     private static final int LONG_TEXT_CHARS = 1_000;
 
     private final Violations violations;
@@ -86,7 +85,8 @@ public final class IndexChecker implements CommittedWrites {
         for (Item entry : read) {
             entriesSeen++;
             if (!known.ever.contains(entry)) {
-                violations.add(NAME, index + " returns what never was: " + entry.attributes());
+                violations.add(
+                        Property.INDEXES, index + " returns what never was: " + entry.attributes());
             }
         }
     }
@@ -107,7 +107,8 @@ public final class IndexChecker implements CommittedWrites {
     public void atRest(String index, boolean agrees) {
         walksCompared++;
         if (!agrees) {
-            violations.add(NAME, index + " does not come to hold what follows from its table");
+            violations.add(
+                    Property.INDEXES, index + " does not come to hold what follows from its table");
         }
     }
 

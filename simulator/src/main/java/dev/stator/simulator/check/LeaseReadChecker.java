@@ -15,7 +15,6 @@ import java.util.Map;
  * so is independent of the check for linearizability.
  */
 public final class LeaseReadChecker {
-    private static final String NAME = "lease reads";
 
     private final Guarantees guarantees;
     private final Violations violations;
@@ -41,7 +40,7 @@ public final class LeaseReadChecker {
         int index = CommittedVersions.lastIndexOf(versions.of(storeKey), writeId);
         if (index < 0) {
             violations.add(
-                    NAME,
+                    Property.LEASE_READS,
                     "write %d of %s was acknowledged, and nobody has applied it"
                             .formatted(writeId, key));
         } else {
@@ -66,7 +65,9 @@ public final class LeaseReadChecker {
         List<Version> all = versions.of(storeKey);
         int index = CommittedVersions.lastIndexOf(all, seen.writeId());
         if (index < 0) {
-            violations.add(NAME, "a read of " + key + " saw " + seen + ", which is in no log");
+            violations.add(
+                    Property.LEASE_READS,
+                    "a read of " + key + " saw " + seen + ", which is in no log");
             return;
         }
         Known newest = known.get(ByteBuffer.wrap(storeKey));
@@ -75,7 +76,7 @@ public final class LeaseReadChecker {
         }
         if (newest != null && index < newest.index()) {
             violations.add(
-                    NAME,
+                    Property.LEASE_READS,
                     "a read of %s saw %s, version %d, when version %d was known already"
                             .formatted(key, seen, index, newest.index()));
         }

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>In every history it also checks that no message claims an earlier release than reads it.
  */
 public final class LevelChecker implements ShardWatch {
-    static final String NAME = "feature level";
 
     private final Violations violations;
     private int inForce = FeatureLevel.HIGHEST;
@@ -61,7 +60,7 @@ public final class LevelChecker implements ShardWatch {
         for (int release : Versions.RELEASED) {
             if (stated <= release && release < needed) {
                 violations.add(
-                        NAME,
+                        Property.FEATURE_LEVEL,
                         "level %d cannot read this message of level %d: %s"
                                 .formatted(release, stated, message));
             }
@@ -81,7 +80,7 @@ public final class LevelChecker implements ShardWatch {
                 && !envelope.from().node().equals(receiver.id())
                 && !cluster.versions().isHeldBack(envelope)) {
             violations.add(
-                    NAME,
+                    Property.FEATURE_LEVEL,
                     "%s runs the version of level %d, and is sent %s"
                             .formatted(receiver.name(), known, envelope.message()));
         }
@@ -143,7 +142,7 @@ public final class LevelChecker implements ShardWatch {
     private void stored(Item ofSystem) {
         OptionalInt needed = StoredLevels.ofSystemItem(ofSystem);
         if (needed.isEmpty()) {
-            violations.add(NAME, "StoredLevels states no level for " + ofSystem);
+            violations.add(Property.FEATURE_LEVEL, "StoredLevels states no level for " + ofSystem);
         } else if (ofSystem.get("Level") instanceof AttributeValue.N level) {
             risen(Integer.parseInt(level.value().toString()));
         } else {
@@ -160,7 +159,7 @@ public final class LevelChecker implements ShardWatch {
         for (SimulatedNode node : versions.members()) {
             if (versions.offeredBy(node) < level) {
                 violations.add(
-                        NAME,
+                        Property.FEATURE_LEVEL,
                         "level %d comes into force before %s is upgraded"
                                 .formatted(level, node.name()));
             }
@@ -170,7 +169,7 @@ public final class LevelChecker implements ShardWatch {
     private void check(int level, Object what) {
         if (level > inForce) {
             violations.add(
-                    NAME,
+                    Property.FEATURE_LEVEL,
                     "level %d is in force, and this is of %d: %s".formatted(inForce, level, what));
         }
     }

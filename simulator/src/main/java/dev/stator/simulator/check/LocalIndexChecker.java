@@ -24,7 +24,6 @@ import java.util.function.BiConsumer;
  * entries are those of its items, and the size of each item collection is the sum of both.
  */
 public final class LocalIndexChecker {
-    private static final String NAME = "local indexes";
 
     private final Violations violations;
 
@@ -79,7 +78,9 @@ public final class LocalIndexChecker {
             compare(node, group, "the sizes of collections", sums, sizes);
         } catch (IOException e) {
             if (!node.damaged()) {
-                violations.add(NAME, "the store of " + node.name() + " cannot be read: " + e);
+                violations.add(
+                        Property.LOCAL_INDEXES,
+                        "the store of " + node.name() + " cannot be read: " + e);
             }
         }
     }
@@ -102,7 +103,7 @@ public final class LocalIndexChecker {
             SequencedMap<PlacementKey, T> found) {
         if (!found.equals(expected)) {
             violations.add(
-                    NAME,
+                    Property.LOCAL_INDEXES,
                     "%s at %s in group %s: %s in place of %s"
                             .formatted(what, node.name(), group.group(), found, expected));
         }

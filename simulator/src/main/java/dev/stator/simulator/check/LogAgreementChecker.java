@@ -25,7 +25,6 @@ import java.util.function.Consumer;
  * log is one, whoever holds it. What is applied is also the truth about what was committed.
  */
 public final class LogAgreementChecker {
-    private static final String NAME = "log agreement";
 
     private record Replica(NodeId node, long group) {}
 
@@ -76,7 +75,8 @@ public final class LogAgreementChecker {
         Long last = lastLsn.put(replica, batch.appliedLsn());
         if (last != null && batch.appliedLsn() != last + 1) {
             violations.add(
-                    NAME, describe(replica) + " applies " + batch.appliedLsn() + " after " + last);
+                    Property.LOG_AGREEMENT,
+                    describe(replica) + " applies " + batch.appliedLsn() + " after " + last);
         }
         compare(replica, batch);
         batch.child()
@@ -104,7 +104,7 @@ public final class LogAgreementChecker {
             }
         } else if (known != digest) {
             violations.add(
-                    NAME,
+                    Property.LOG_AGREEMENT,
                     describe(replica)
                             + " applies another entry at LSN "
                             + batch.appliedLsn()

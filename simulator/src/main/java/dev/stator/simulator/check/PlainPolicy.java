@@ -106,18 +106,18 @@ public record PlainPolicy(String id, List<Rule> rules) {
             }
             return "{" + String.join(",", members) + "}";
         }
+    }
 
-        private static String arnOf(String user) {
-            return "arn:aws:iam::" + ClientCall.ACCOUNT + ":user/" + user;
-        }
+    private static String arnOf(String user) {
+        return "arn:aws:iam::" + ClientCall.ACCOUNT + ":user/" + user;
+    }
 
-        private static String text(String name, String value) {
-            return "\"" + name + "\":\"" + value + "\"";
-        }
+    private static String text(String name, String value) {
+        return "\"" + name + "\":\"" + value + "\"";
+    }
 
-        private static String object(String name, String members) {
-            return "\"" + name + "\":{" + members + "}";
-        }
+    private static String object(String name, String members) {
+        return "\"" + name + "\":{" + members + "}";
     }
 
     public boolean denies() {

@@ -31,7 +31,6 @@ import java.util.function.Predicate;
  * allowed by any earlier policy.
  */
 public final class PolicyChecker {
-    private static final String NAME = "policies";
     private static final long CHANGE_HOLDS_NANOS = 5_000_000_000L;
 
     /** A forbidden write is looked for after this time, and again at the end. */
@@ -259,7 +258,7 @@ public final class PolicyChecker {
     }
 
     public void violated(String what) {
-        violations.add(NAME, what);
+        violations.add(Property.POLICIES, what);
     }
 
     public String summary() {

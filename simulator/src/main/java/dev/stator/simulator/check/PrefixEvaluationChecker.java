@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * never go back. An item that a transaction checked has an entry that changes its timestamp alone.
  */
 public final class PrefixEvaluationChecker implements CommittedWrites {
-    private static final String NAME = "prefix evaluation";
 
     private final Violations violations;
     private final Runnable onBlindDelete;
@@ -102,13 +101,15 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
         long writeId = ItemForm.writeId(item);
         Called called = calls.get(writeId);
         if (called == null || !ItemForm.isOf(called.key, item)) {
-            violations.add(NAME, "the log holds " + image + " by write " + writeId + " of nobody");
+            violations.add(
+                    Property.PREFIX_EVALUATION,
+                    "the log holds " + image + " by write " + writeId + " of nobody");
         } else if (!isChecked(before, image, writeId)) {
             evaluate(before, image, writeId, called);
         }
         if (stored.timestampMicros() <= before.timestampMicros()) {
             violations.add(
-                    NAME,
+                    Property.PREFIX_EVALUATION,
                     "write %d has timestamp %d after %d"
                             .formatted(
                                     writeId, stored.timestampMicros(), before.timestampMicros()));
@@ -128,13 +129,15 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
 
     private void evaluate(Current before, ItemImage image, long writeId, Called called) {
         if (called.evaluated) {
-            violations.add(NAME, "write %d of %s has two entries".formatted(writeId, called.key));
+            violations.add(
+                    Property.PREFIX_EVALUATION,
+                    "write %d of %s has two entries".formatted(writeId, called.key));
         }
         called.evaluated = true;
         boolean holds = called.call.guard().holds(before.image());
         if (!holds || !called.call.after(before.image()).equals(image)) {
             violations.add(
-                    NAME,
+                    Property.PREFIX_EVALUATION,
                     "write %d of %s, %s, is %s in the log, where the item was %s%s"
                             .formatted(
                                     writeId,
@@ -154,14 +157,15 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                 onBlindDelete.run();
             } else {
                 violations.add(
-                        NAME,
+                        Property.PREFIX_EVALUATION,
                         "a delete of what is not there: " + StoreKey.placementKey(delete.key()));
             }
         } else {
             List<Guard> asked = deletes.getOrDefault(key, List.of());
             if (asked.stream().noneMatch(guard -> guard.holds(before.image()))) {
                 violations.add(
-                        NAME, "a delete of %s, %s, that nobody asked for".formatted(key, before));
+                        Property.PREFIX_EVALUATION,
+                        "a delete of %s, %s, that nobody asked for".formatted(key, before));
             }
         }
         return new Current(key, ItemImage.ABSENT, 0, before.timestampMicros());

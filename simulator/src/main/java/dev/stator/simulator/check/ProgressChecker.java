@@ -16,7 +16,6 @@ import java.util.Set;
  * has a leader that serves, no request fails any more, and every replica catches up.
  */
 public final class ProgressChecker {
-    private static final String NAME = "progress";
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** How long the cluster may take to recover. */
@@ -40,7 +39,7 @@ public final class ProgressChecker {
     public void requestFailed(String request, long calledNanos, String error) {
         if (calmSinceNanos != Long.MAX_VALUE && calledNanos - calmSinceNanos >= RECOVERY_NANOS) {
             violations.add(
-                    NAME,
+                    Property.PROGRESS,
                     "%.1f s after the last fault %s fails: %s"
                             .formatted(
                                     (calledNanos - calmSinceNanos) / NANOS_PER_SECOND,
@@ -54,14 +53,16 @@ public final class ProgressChecker {
         for (SimulatedNode node : cluster.nodes()) {
             if (node.isEntering() && node.upNanos() >= RECOVERY_NANOS) {
                 violations.add(
-                        NAME,
+                        Property.PROGRESS,
                         "every start must end once faults have stopped, but "
                                 + node.name()
                                 + " still waits to enter the cluster");
             }
         }
         for (ReplicaDescriptor group : unserved(cluster, groups)) {
-            violations.add(NAME, "nobody serves group " + group.group() + members(cluster, group));
+            violations.add(
+                    Property.PROGRESS,
+                    "nobody serves group " + group.group() + members(cluster, group));
         }
     }
 
@@ -94,6 +95,6 @@ public final class ProgressChecker {
     /** The time for catching up is over. */
     public void checkCaughtUp(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         Optional<String> lagging = ReplicasEqualChecker.lagging(cluster, groups);
-        lagging.ifPresent(who -> violations.add(NAME, who));
+        lagging.ifPresent(who -> violations.add(Property.PROGRESS, who));
     }
 }

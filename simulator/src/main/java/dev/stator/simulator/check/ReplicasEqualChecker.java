@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * is above the bound in the partition's state.
  */
 public final class ReplicasEqualChecker {
-    private static final String NAME = "replicas equal";
 
     private final Violations violations;
 
@@ -107,7 +106,7 @@ public final class ReplicasEqualChecker {
                     first = node;
                 } else if (first != null && !found.equals(expected)) {
                     violations.add(
-                            NAME,
+                            Property.REPLICAS_EQUAL,
                             "the replicas of group %s differ: %s has %s, %s has %s"
                                     .formatted(
                                             group.group(),
@@ -124,7 +123,7 @@ public final class ReplicasEqualChecker {
         long micros = StoredItem.parse(value).timestampMicros();
         if (micros > boundMicros) {
             violations.add(
-                    NAME,
+                    Property.REPLICAS_EQUAL,
                     "%s has an item of timestamp %d, above its partition's bound %d"
                             .formatted(node.name(), micros, boundMicros));
         }
@@ -156,7 +155,9 @@ public final class ReplicasEqualChecker {
             if (node.damaged()) {
                 return null;
             }
-            violations.add(NAME, "the store of " + node.name() + " cannot be read: " + e);
+            violations.add(
+                    Property.REPLICAS_EQUAL,
+                    "the store of " + node.name() + " cannot be read: " + e);
         }
         return new Content(
                 position == null ? 0 : position.appliedLsn(),

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class RestoreChecker {
-    private static final String NAME = "restores";
 
     private record Copy(
             String what, TableId table, long micros, Map<PlacementKey, Integer> hashes) {}
@@ -167,7 +166,7 @@ public final class RestoreChecker {
      * @param skewNanos by how much any wall clock has been skewed
      */
     public void checkByTrueTime(long skewNanos) {
-        torn.forEach(what -> violations.add(NAME, what));
+        torn.forEach(what -> violations.add(Property.RESTORES, what));
         for (OfMoment each : restored) {
             if (!each.moment().isOfBackup()) {
                 check(
@@ -194,7 +193,8 @@ public final class RestoreChecker {
                 each -> check(each.table(), each.nanos() - skewNanos, each.nanos() + skewNanos));
         for (Copy copy : copies) {
             versions.difference(copy.table(), copy.micros(), copy.hashes())
-                    .ifPresent(what -> violations.add(NAME, copy.what() + ": " + what));
+                    .ifPresent(
+                            what -> violations.add(Property.RESTORES, copy.what() + ": " + what));
         }
     }
 
@@ -232,7 +232,7 @@ public final class RestoreChecker {
                                                 && call.endedNanos() >= dueNanos);
         if (!isExplained) {
             violations.add(
-                    NAME,
+                    Property.RESTORES,
                     "%s has %s as %s; the last write that was acknowledged by then: %s"
                             .formatted(
                                     table.what(),

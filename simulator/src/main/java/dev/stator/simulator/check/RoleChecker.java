@@ -37,7 +37,7 @@ final class RoleChecker {
         for (ReplicaStatus replica : replicas) {
             if (wasGivenItems(node, replica) || !node.place().has(NodeRole.LOG)) {
                 violations.add(
-                        "roles",
+                        Property.ROLES,
                         "%s, which is %s, has %s"
                                 .formatted(node.name(), node.place().roles(), replica));
             } else {

@@ -151,7 +151,7 @@ public final class SearchChecker {
     }
 
     public void violated(String flaw) {
-        violations.add("searches", flaw);
+        violations.add(Property.SEARCHES, flaw);
     }
 
     public String summary() {

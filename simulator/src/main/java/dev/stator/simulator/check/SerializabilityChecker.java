@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * LinearizabilityChecker}; between items the service does not promise it, as its clocks may differ.
  */
 public final class SerializabilityChecker {
-    private static final String NAME = "serializability";
     private static final int SHOWN_MAX = 8;
 
     private final Violations violations;
@@ -57,7 +56,8 @@ public final class SerializabilityChecker {
      */
     public void sum(List<ItemKey> keys, long sum) {
         if (sum != 0) {
-            violations.add(NAME, "the counts of %s add up to %d".formatted(keys, sum));
+            violations.add(
+                    Property.SERIALIZABILITY, "the counts of %s add up to %d".formatted(keys, sum));
         }
     }
 
@@ -83,7 +83,7 @@ public final class SerializabilityChecker {
             for (long version : item.getValue()) {
                 if (!distinct.add(version)) {
                     violations.add(
-                            NAME,
+                            Property.SERIALIZABILITY,
                             "version %d of %s was made twice".formatted(version, item.getKey()));
                     return false;
                 }
@@ -104,7 +104,7 @@ public final class SerializabilityChecker {
                     };
             if (!fits) {
                 violations.add(
-                        NAME,
+                        Property.SERIALIZABILITY,
                         "of %d versions of %s %d were made".formatted(asked, transaction, made));
                 return false;
             }
@@ -169,7 +169,9 @@ public final class SerializabilityChecker {
         private void addRead(int reader, Version version) {
             Integer maker = makers.get(version);
             if (maker == null && version.name() != Transaction.ABSENT) {
-                violations.add(NAME, "%s, which nobody made".formatted(nodes.get(reader)));
+                violations.add(
+                        Property.SERIALIZABILITY,
+                        "%s, which nobody made".formatted(nodes.get(reader)));
             }
             addEdge(maker, reader);
             Version following = next.get(version);
@@ -249,7 +251,7 @@ public final class SerializabilityChecker {
     private void checkOrder() {
         String cycle = new Graph().cycle();
         if (cycle != null) {
-            violations.add(NAME, cycle);
+            violations.add(Property.SERIALIZABILITY, cycle);
         }
     }
 }

@@ -18,7 +18,6 @@ import java.util.Set;
  * a lease by its own clock. Also notes who comes to serve.
  */
 public final class ServingLeaderChecker {
-    private static final String NAME = "one serving leader";
 
     private final Simulation simulation;
     private final Guarantees guarantees;
@@ -77,7 +76,7 @@ public final class ServingLeaderChecker {
                     simulation.happened(RareEvent.TWO_SERVE);
                 } else {
                     violations.add(
-                            NAME,
+                            Property.ONE_SERVING_LEADER,
                             "group %s is served by %s in ballot %s and by %s in ballot %s"
                                     .formatted(
                                             replica.group(),

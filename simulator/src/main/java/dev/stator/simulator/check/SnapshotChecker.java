@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * position that it claims. The entries behind it would hide most mistakes by writing over them.
  */
 final class SnapshotChecker {
-    private static final String NAME = "snapshots";
 
     /** A row and the hash of its value; null where it is deleted. */
     private record Row(byte[] key, @Nullable Integer hash) {}
@@ -100,7 +99,7 @@ final class SnapshotChecker {
         }
         if (!found.equals(made)) {
             violations.add(
-                    NAME,
+                    Property.SNAPSHOTS,
                     "the snapshot of group %s on %s is not what the log has made up to LSN %d"
                             .formatted(group, node.name(), position.appliedLsn()));
         }
@@ -116,7 +115,7 @@ final class SnapshotChecker {
         if (!given.equals(
                 rowsAt(batch.groupId(), batch.appliedLsn()).subMap(range.from(), range.to()))) {
             violations.add(
-                    NAME,
+                    Property.SNAPSHOTS,
                     "a repair of group %d on %s is not what the log has made up to LSN %d"
                             .formatted(batch.groupId(), node.name(), batch.appliedLsn()));
         }

@@ -18,7 +18,6 @@ import java.util.Optional;
  * maps are never iterated in an order that matters.
  */
 public final class StreamChecker implements CommittedWrites {
-    private static final String NAME = "streams";
     private static final List<Image> NEVER_WRITTEN = List.of(Image.NOTHING);
 
     private final Violations violations;
@@ -95,10 +94,11 @@ public final class StreamChecker implements CommittedWrites {
         told.computeIfAbsent(key, _ -> untold(key, was, is));
         int number = told.merge(key, 1, Integer::sum);
         if (number >= known.size()) {
-            violations.add(NAME, "a change is told that never was: from " + was + " to " + is);
+            violations.add(
+                    Property.STREAMS, "a change is told that never was: from " + was + " to " + is);
         } else if (!known.get(number - 1).equals(was) || !known.get(number).equals(is)) {
             violations.add(
-                    NAME,
+                    Property.STREAMS,
                     "change %d of an item is told as %s to %s, and was %s to %s"
                             .formatted(number, was, is, known.get(number - 1), known.get(number)));
         }
@@ -112,7 +112,7 @@ public final class StreamChecker implements CommittedWrites {
         int tellings = told.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
         if (tellings < changes) {
             violations.add(
-                    NAME,
+                    Property.STREAMS,
                     "%d of %d changes of an item are told, which became %s"
                             .formatted(tellings, changes, known.getLast()));
         }
@@ -120,12 +120,12 @@ public final class StreamChecker implements CommittedWrites {
 
     /** A shard has ended, and nothing goes on from it. */
     public void childless(String shardId) {
-        violations.add(NAME, "no shard goes on from " + shardId + ", which has ended");
+        violations.add(Property.STREAMS, "no shard goes on from " + shardId + ", which has ended");
     }
 
     /** A stream cannot be read although all is quiet. */
     public void unreadable(String table) {
-        violations.add(NAME, "the stream of " + table + " cannot be read to its end");
+        violations.add(Property.STREAMS, "the stream of " + table + " cannot be read to its end");
     }
 
     public long records() {

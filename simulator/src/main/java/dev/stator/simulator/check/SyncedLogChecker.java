@@ -35,7 +35,6 @@ import java.util.TreeSet;
  * </ul>
  */
 final class SyncedLogChecker {
-    static final String NAME = "synced logs";
 
     private final Violations violations;
 
@@ -296,7 +295,7 @@ final class SyncedLogChecker {
 
         private void violated(GroupId group, String what) {
             violations.add(
-                    NAME,
+                    Property.SYNCED_LOGS,
                     "the replica of group %s on %s %s; its WAL has %s"
                             .formatted(group, node.name(), what, synced.get(group)));
         }

@@ -25,7 +25,6 @@ import java.util.Set;
  * refuse no call at all, and no router claims tokens for the ledger.
  */
 public final class ThrottlingChecker {
-    static final String NAME = "throttling";
 
     private record CallName(Address caller, long callId) {}
 
@@ -63,7 +62,9 @@ public final class ThrottlingChecker {
     public void throttled(String request, long calledNanos) {
         simulation.happened(RareEvent.REQUEST_THROTTLED);
         if (calledNanos >= offFromNanos) {
-            violations.add(NAME, request + " is throttled long after throttling was turned off");
+            violations.add(
+                    Property.THROTTLING,
+                    request + " is throttled long after throttling was turned off");
         }
     }
 
@@ -94,7 +95,7 @@ public final class ThrottlingChecker {
             case AskTokens ask
                     when ask.claims().stream()
                             .anyMatch(claim -> ledgers.contains(claim.bucket().owner().value())) ->
-                    violations.add(NAME, "a router claims tokens for the ledger");
+                    violations.add(Property.THROTTLING, "a router claims tokens for the ledger");
             default -> {}
         }
     }
@@ -107,7 +108,8 @@ public final class ThrottlingChecker {
         } else if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
             simulation.happened(RareEvent.PARTITION_THROTTLED);
             if (!mayBeThrottled(call)) {
-                violations.add(NAME, "group %s throttles %s".formatted(call.group(), call));
+                violations.add(
+                        Property.THROTTLING, "group %s throttles %s".formatted(call.group(), call));
             }
         }
     }

@@ -38,7 +38,6 @@ import java.util.TreeMap;
  * The maps are never iterated in an order that matters.
  */
 public final class TriggerChecker {
-    private static final String NAME = "triggers";
 
     /** How many changes there are for each that the filter drops. */
     private static final int FILTERED_ONE_IN = 7;
@@ -179,7 +178,7 @@ public final class TriggerChecker {
             }
         }
         violations.add(
-                NAME,
+                Property.TRIGGERS,
                 "each record must tell of a change of its own, but record %s tells of one from write %d to write %d that was not made"
                         .formatted(sequenceNumber, before, after));
         return Optional.empty();
@@ -197,7 +196,7 @@ public final class TriggerChecker {
             repeated += earlier == null ? 0 : 1;
             if (earlier != null && isBinding(earlier)) {
                 violations.add(
-                        NAME,
+                        Property.TRIGGERS,
                         "%s repeats change %d of mapping %s, which %s has delivered"
                                 .formatted(
                                         call.run(),
@@ -214,10 +213,11 @@ public final class TriggerChecker {
                         .filter(this::isBinding)
                         .count();
         if (calls > concurrency) {
-            violations.add(NAME, "function " + function + " has " + calls + " calls at once");
+            violations.add(
+                    Property.TRIGGERS, "function " + function + " has " + calls + " calls at once");
         }
         if (call.changes().size() > call.mapping().settings().batchSize()) {
-            violations.add(NAME, "an event has " + call.changes().size() + " records");
+            violations.add(Property.TRIGGERS, "an event has " + call.changes().size() + " records");
         }
     }
 
@@ -242,7 +242,7 @@ public final class TriggerChecker {
             } while (at >= 0 && !ofItem.get(at).passesFilter());
             if (at >= 0 && subscription.owes(ofItem.get(at)) && !earlier.contains(ofItem.get(at))) {
                 violations.add(
-                        NAME,
+                        Property.TRIGGERS,
                         "mapping %s hands over change %d of an item before its change %d"
                                 .formatted(
                                         mapping.uuid(), change.number(), ofItem.get(at).number()));
@@ -276,7 +276,7 @@ public final class TriggerChecker {
     public void expires(String run, boolean isInDoubt) {
         expiredNanos.put(run, simulation.nowNanos());
         if (!isInDoubt) {
-            violations.add(NAME, run + " is declared dead in a calm cluster");
+            violations.add(Property.TRIGGERS, run + " is declared dead in a calm cluster");
         }
     }
 
@@ -310,7 +310,7 @@ public final class TriggerChecker {
     }
 
     public void violated(String what) {
-        violations.add(NAME, what);
+        violations.add(Property.TRIGGERS, what);
     }
 
     public String summary() {

@@ -14,7 +14,6 @@ import java.util.OptionalLong;
  * not it was told that it was written.
  */
 public final class ValueOriginChecker {
-    private static final String NAME = "value origin";
 
     private final Violations violations;
     private final Map<Long, ItemKey> tokens = new HashMap<>();
@@ -41,7 +40,8 @@ public final class ValueOriginChecker {
                         && (token.isEmpty() || key.equals(tokens.get(token.getAsLong())))
                         && ItemForm.isUndamaged(item);
         if (!sent) {
-            violations.add(NAME, key + " was seen as " + item + ", which nobody wrote");
+            violations.add(
+                    Property.VALUE_ORIGIN, key + " was seen as " + item + ", which nobody wrote");
         }
     }
 

@@ -1,13 +1,14 @@
 package dev.stator.simulator.check;
 
 /**
- * Something that must never happen has happened.
+ * A promise is broken.
  *
- * @param checker what found it
+ * @param what has happened instead
  */
-public record Violation(String checker, String what) {
+public record Violation(Property property, String what) {
+
     @Override
     public String toString() {
-        return checker + ": " + what;
+        return "%s\n    promised: %s\n    happened: %s".formatted(property, property.text(), what);
     }
 }

@@ -15,9 +15,9 @@ public final class Violations {
         this.simulation = simulation;
     }
 
-    public void add(String checker, String what) {
+    public void add(Property property, String what) {
         if (found.size() < KEPT_MAX) {
-            Violation violation = new Violation(checker, what);
+            Violation violation = new Violation(property, what);
             found.add(violation);
             simulation.note("VIOLATION " + violation);
         }

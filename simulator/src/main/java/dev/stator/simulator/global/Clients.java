@@ -22,6 +22,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -259,7 +260,7 @@ final class Clients {
                             .progress()
                             .requestFailed(request, calledNanos, error.message());
             case ApiError.ResourceNotFound _ when !region.leasesHold() -> {}
-            default -> violations.add("answers", request + " was answered with " + error);
+            default -> violations.add(Property.ANSWERS, request + " was answered with " + error);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.tables.DeleteTableRequest;
 import dev.stator.model.history.ItemKey;
 import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -55,7 +56,7 @@ record Failbacks(
                 .ifPresent(row ->
                         script.violations()
                                 .add(
-                                        "versions",
+                                        Property.VERSIONS,
                                         "an older write of %s beats %s"
                                                 .formatted(victim.name, row)));
     }
@@ -127,7 +128,7 @@ record Failbacks(
                 .ifPresent(row ->
                         script.violations()
                                 .add(
-                                        "arrivals",
+                                        Property.ARRIVALS,
                                         "%s has caught up without %s".formatted(victim.name, row)));
         victim.replica.setMember(true);
     }

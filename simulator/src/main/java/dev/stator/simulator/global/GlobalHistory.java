@@ -18,6 +18,7 @@ import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.check.ProgressChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.ClientCall;
@@ -182,7 +183,7 @@ public final class GlobalHistory {
         isHomeCalm = true;
         simulation.runUntil(() -> !script.steps().isRunning(), STEPS_NANOS_MAX);
         if (script.steps().isRunning() && !simulation.stopped()) {
-            violations.add("progress", "the steps of the regions do not end within an hour");
+            violations.add(Property.PROGRESS, "the steps of the regions do not end within an hour");
         }
     }
 
@@ -263,7 +264,9 @@ public final class GlobalHistory {
         if (incident != Incident.SECOND_CLUSTER
                 && link.hasReportedAnyDuplicate()
                 && regions.stream().allMatch(it -> it.leasesHold() && !it.isRestored())) {
-            violations.add("membership", "a second cluster is reported, and there is none");
+            violations.add(
+                    Property.REPLICAS_OF_REGIONS,
+                    "a second cluster is reported, and there is none");
         }
         claims.stop();
         healDifference(clients);
@@ -485,7 +488,7 @@ public final class GlobalHistory {
         script.untilNone(checker::difference);
         if (origin.replica.log().items().stream()
                 .noneMatch(item -> ItemForm.writeId(item) == write.id())) {
-            violations.add("findings", "the planted row has replaced the right one");
+            violations.add(Property.FINDINGS, "the planted row has replaced the right one");
         }
         simulation.happened(RareEvent.DIFFERENCE_HEALED);
     }

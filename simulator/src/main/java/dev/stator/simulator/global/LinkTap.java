@@ -7,6 +7,7 @@ import dev.stator.core.wire.Version;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.HashMap;
@@ -119,7 +120,7 @@ final class LinkTap implements SimulatedLink.Tap {
     /** Rounds are so short here that their fence would mostly hide it. */
     @Override
     public void secondClusterWrites(String region) {
-        violations.add("membership", "a second cluster sends writes as " + region);
+        violations.add(Property.REPLICAS_OF_REGIONS, "a second cluster sends writes as " + region);
     }
 
     /** Returns how often a region has admitted the terms of another one. */
@@ -133,7 +134,8 @@ final class LinkTap implements SimulatedLink.Tap {
             Region peer = regions.get(progress.replicaId());
             if (progress.findings() > 0 && !expectsFindings && !checker.hasUndercutKeys()) {
                 violations.add(
-                        "findings", region.name + " has found a difference, and none was planted");
+                        Property.FINDINGS,
+                        region.name + " has found a difference, and none was planted");
             }
             if (peer != null
                     && !peer.isRestored()

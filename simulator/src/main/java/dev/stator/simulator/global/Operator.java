@@ -12,6 +12,7 @@ import dev.stator.core.wire.TableChange;
 import dev.stator.model.admin.RegionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.RareEvent;
@@ -201,7 +202,8 @@ final class Operator {
                                     .answer();
             for (RegionCall.MissingWrite write : page.writes()) {
                 if (write.outcome() == RegionCall.Outcome.UNDECIDED) {
-                    script.violations().add("arrivals", "reconciling cannot decide " + write);
+                    script.violations()
+                            .add(Property.ARRIVALS, "reconciling cannot decide " + write);
                 }
                 simulation.happened(RareEvent.WRITES_RECONCILED);
             }
@@ -218,7 +220,7 @@ final class Operator {
                     .ifPresent(row ->
                             script.violations()
                                     .add(
-                                            "arrivals",
+                                            Property.ARRIVALS,
                                             "%s lacks %s after reconciling"
                                                     .formatted(asked.name, row)));
         }
@@ -257,7 +259,9 @@ final class Operator {
                 });
         if (gone.size() == all.size()) {
             script.violations()
-                    .add("membership", "no replica is left, and nobody has deleted the table");
+                    .add(
+                            Property.REPLICAS_OF_REGIONS,
+                            "no replica is left, and nobody has deleted the table");
             throw new Coroutine.Stopped();
         }
         holders.removeAll(gone);
@@ -276,7 +280,8 @@ final class Operator {
     void addAgain(Region region) {
         script.until(region.name + " is regional", () -> region.global().isEmpty());
         if (region.keepsTable() && region.table().isEmpty()) {
-            script.violations().add("membership", region.name + " has lost its table");
+            script.violations()
+                    .add(Property.REPLICAS_OF_REGIONS, region.name + " has lost its table");
         }
         region.setKeepsTable(false);
         insist(region, new DeleteTableRequest(Region.TABLE), () -> region.table().isEmpty());

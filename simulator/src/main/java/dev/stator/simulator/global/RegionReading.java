@@ -24,6 +24,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.simulator.check.IndexChecker;
 import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.ReplicasEqualChecker;
 import dev.stator.simulator.check.Search;
 import dev.stator.simulator.check.StreamChecker;
@@ -65,7 +66,8 @@ record RegionReading(Script script, Region region) {
     private TableDescriptor table() {
         Optional<TableDescriptor> table = region.table();
         if (table.isEmpty()) {
-            script.violations().add("membership", region.name + " has lost its table");
+            script.violations()
+                    .add(Property.REPLICAS_OF_REGIONS, region.name + " has lost its table");
             throw new Coroutine.Stopped();
         }
         return table.get();

@@ -1,5 +1,6 @@
 package dev.stator.simulator.global;
 
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.Simulation;
@@ -35,7 +36,7 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
         long endNanos = simulation.nowNanos() + WAIT_NANOS_MAX;
         for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
             if (simulation.nowNanos() > endNanos) {
-                violations.add("progress", found.get());
+                violations.add(Property.PROGRESS, found.get());
             }
             pass(LOOK_NANOS);
         }

@@ -8,6 +8,7 @@ import dev.stator.core.wire.LinkCodec;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.model.error.ApiError;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
@@ -296,7 +297,7 @@ final class SimulatedLink {
                         region.checkers()
                                 .violations()
                                 .add(
-                                        "throttling",
+                                        Property.THROTTLING,
                                         "replicated writes are never throttled, but %s answers %s"
                                                 .formatted(region.name, error));
                     }

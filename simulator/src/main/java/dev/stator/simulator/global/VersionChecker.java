@@ -4,6 +4,7 @@ import dev.stator.core.wire.Version;
 import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -37,7 +38,6 @@ import java.util.function.BooleanSupplier;
  * The hashed collections are never iterated.
  */
 final class VersionChecker {
-    private static final String NAME = "versions";
 
     private final Simulation simulation;
     private final Violations violations;
@@ -235,7 +235,7 @@ final class VersionChecker {
             }
             if (falls && !(isPurged && undercut.contains(row.key()))) {
                 violations.add(
-                        NAME,
+                        Property.VERSIONS,
                         "%s replaces %s%s by %s"
                                 .formatted(
                                         region, before, isPurged ? ", which is purged," : "", row));
@@ -266,7 +266,9 @@ final class VersionChecker {
             if (left < 0
                     || row.version().timesKept() > 0
                     || !row.version().region().equals(region)) {
-                violations.add(NAME, "%s has %s, which nobody has made".formatted(region, row));
+                violations.add(
+                        Property.VERSIONS,
+                        "%s has %s, which nobody has made".formatted(region, row));
             }
         }
 
@@ -296,7 +298,7 @@ final class VersionChecker {
                         && there.item().isPresent()
                         && tombstone.version().isAbove(there.version())) {
                     violations.add(
-                            NAME,
+                            Property.VERSIONS,
                             "%s purges %s while %s has %s"
                                     .formatted(region, tombstone, member.region, there));
                 }
@@ -312,7 +314,7 @@ final class VersionChecker {
         public void becameRegional() {
             if (isMember) {
                 violations.add(
-                        "membership",
+                        Property.REPLICAS_OF_REGIONS,
                         region + " leaves the global table, and nobody has asked for that");
             }
         }
@@ -335,7 +337,7 @@ final class VersionChecker {
             for (Acknowledged each : acknowledged) {
                 if (placeOf(each.sent()).isEmpty()) {
                     violations.add(
-                            NAME,
+                            Property.VERSIONS,
                             "%s has acknowledged %s, and has given it no version above %s"
                                     .formatted(region, each.sent().write(), each.sent().seen()));
                 }
@@ -351,7 +353,7 @@ final class VersionChecker {
                 Acknowledged each = acknowledged.get(done);
                 if (!hasReached(peer, each.sent())) {
                     violations.add(
-                            "arrivals",
+                            Property.ARRIVALS,
                             "%s lacks %s, which %s acknowledged at %d, before %d"
                                     .formatted(
                                             peer.region,

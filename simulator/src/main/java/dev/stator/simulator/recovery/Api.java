@@ -29,12 +29,12 @@ import dev.stator.model.admin.ControlCall.LossListing;
 import dev.stator.model.admin.JobCall.ListJobs;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ final class Api {
     void pass(Duration time) {
         simulation.runFor(time.toNanos());
         if (simulation.stopped()) {
-            throw new BrokenPromise(Rule.INVARIANTS, "a node has failed");
+            throw new BrokenPromise(Property.INVARIANTS, "a node has failed");
         }
     }
 
@@ -116,7 +116,7 @@ final class Api {
         return poll(WAIT_MAX, result)
                 .orElseThrow(() ->
                         new BrokenPromise(
-                                Rule.PROGRESS,
+                                Property.PROGRESS,
                                 "waited in vain for %s; the last answer: %.3000s"
                                         .formatted(what, lastAnswer)));
     }
@@ -267,7 +267,7 @@ final class Api {
                         .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP)
                         .toList();
         if (losses.size() != listing.lostBackups() + listing.lostWindows()) {
-            throw new BrokenPromise(Rule.LOSSES, "the counts differ from the list: " + listing);
+            throw new BrokenPromise(Property.LOSSES, "the counts differ from the list: " + listing);
         }
         return losses;
     }

@@ -5,8 +5,8 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
 import dev.stator.simulator.recovery.Promises.Table;
@@ -72,11 +72,11 @@ final class ClaimChecker {
         List<String> lost = check();
         if (!lost.isEmpty()) {
             throw new BrokenPromise(
-                    Rule.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
+                    Property.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
         }
         List<Loss> losses = api.losses();
         if (!losses.isEmpty()) {
-            throw new BrokenPromise(Rule.LOSSES, "a false alarm: " + losses);
+            throw new BrokenPromise(Property.LOSSES, "a false alarm: " + losses);
         }
     }
 
@@ -94,7 +94,7 @@ final class ClaimChecker {
             Status status = statuses.getOrDefault(backup.arn(), Status.DELETED);
             if (status == Status.DELETED) {
                 throw new BrokenPromise(
-                        Rule.DURABILITY, backup + " is gone, and nobody has deleted it");
+                        Property.DURABILITY, backup + " is gone, and nobody has deleted it");
             }
             Optional<String> failure = restores.failureOf(backup);
             if (status == Status.AVAILABLE) {
@@ -130,7 +130,7 @@ final class ClaimChecker {
 
     private static String reported(String loss, boolean isReported) {
         if (!isReported) {
-            throw new BrokenPromise(Rule.LOSSES, "health does not report that " + loss);
+            throw new BrokenPromise(Property.LOSSES, "health does not report that " + loss);
         }
         return loss;
     }
@@ -138,7 +138,7 @@ final class ClaimChecker {
     static void demand(String claim, Optional<String> failure) {
         if (failure.isPresent()) {
             throw new BrokenPromise(
-                    Rule.CLAIMS, "%s, but is not restored: %s".formatted(claim, failure.get()));
+                    Property.CLAIMS, "%s, but is not restored: %s".formatted(claim, failure.get()));
         }
     }
 

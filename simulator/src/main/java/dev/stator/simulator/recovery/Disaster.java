@@ -10,8 +10,8 @@ import dev.stator.core.wire.ClusterRestore.Page;
 import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.model.Item;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
 import dev.stator.simulator.recovery.Promises.Table;
@@ -61,7 +61,7 @@ final class Disaster {
         long atMillis = plan.summary().atMillis();
         if (!isDamaged && atMillis < promisedMillis) {
             throw new BrokenPromise(
-                    Rule.DURABILITY,
+                    Property.DURABILITY,
                     "the windows had %d, but the plan is %s".formatted(promisedMillis, plan));
         }
         run(
@@ -108,11 +108,12 @@ final class Disaster {
                         .map(Entry::state)
                         .findFirst();
         if (state.isEmpty() || (state.get() != State.READY && !isDamaged)) {
-            throw new BrokenPromise(Rule.DURABILITY, "the plan lacks %s: %s".formatted(name, plan));
+            throw new BrokenPromise(
+                    Property.DURABILITY, "the plan lacks %s: %s".formatted(name, plan));
         }
         if (state.get() == State.LEFT_OUT && plan.summary().damage().isEmpty()) {
             throw new BrokenPromise(
-                    Rule.LOSSES,
+                    Property.LOSSES,
                     "the plan leaves %s out, and names no damage: %s".formatted(name, plan));
         }
         return state.get() == State.READY;
@@ -130,7 +131,7 @@ final class Disaster {
                                 && !List.of(State.READY, State.RUNNING, State.DONE)
                                         .contains(entry.state())) {
                             throw new BrokenPromise(
-                                    Rule.CLAIMS, "it was ready, but is not restored: " + entry);
+                                    Property.CLAIMS, "it was ready, but is not restored: " + entry);
                         }
                     }
                     next.clear();
@@ -152,7 +153,8 @@ final class Disaster {
                 planOf(answer)
                         .orElseThrow(() ->
                                 new BrokenPromise(
-                                        Rule.DURABILITY, "there is no plan: " + answer.error()));
+                                        Property.DURABILITY,
+                                        "there is no plan: " + answer.error()));
     }
 
     private static Optional<ClusterRestore.Answer> planOf(Api.Answer answer) {

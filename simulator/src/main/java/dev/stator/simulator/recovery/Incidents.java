@@ -7,13 +7,13 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.SimulatedObjectStore.Conditions;
 import dev.stator.simulator.cluster.SimulatedPlace;
 import dev.stator.simulator.cluster.SimulatedPlace.WrongAnswer;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
 import dev.stator.storage.archive.objects.ObjectStore;
@@ -139,7 +139,8 @@ final class Incidents {
                                                                                 backup.arn()))));
         if (changed.isPresent()) {
             throw new BrokenPromise(
-                    Rule.LOSSES, "%s changes %s to %s".formatted(during, before, changed.get()));
+                    Property.LOSSES,
+                    "%s changes %s to %s".formatted(during, before, changed.get()));
         }
     }
 
@@ -218,7 +219,7 @@ final class Incidents {
                     && api.backup(backup.arn())
                             .filter(told -> told.status() == Status.DELETED)
                             .isEmpty()) {
-                throw new BrokenPromise(Rule.LOSSES, backup + " is given up, and not DELETED");
+                throw new BrokenPromise(Property.LOSSES, backup + " is given up, and not DELETED");
             }
         }
         site.promises.backups.removeIf(backup -> backup.isAmong(losses));

@@ -5,6 +5,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.ClusterObserver;
@@ -82,7 +83,7 @@ public final class RecoveryHistory {
             }
         } catch (BrokenPromise e) {
             if (violations.isEmpty()) {
-                violations.add(e.rule(), "after %s, %s".formatted(begun, e.getMessage()));
+                violations.add(e.property(), "after %s, %s".formatted(begun, e.getMessage()));
             }
         }
         return violations.found();
@@ -126,7 +127,7 @@ public final class RecoveryHistory {
         public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
             if (!reason.equals("dropped")) {
                 violations.add(
-                        "invariants",
+                        Property.INVARIANTS,
                         "the replica of %s on %s stopped: %s"
                                 .formatted(group, node.name(), reason));
             }
@@ -135,7 +136,8 @@ public final class RecoveryHistory {
         @Override
         public void failed(SimulatedNode node, Throwable cause) {
             violations.add(
-                    "invariants", "on node " + node.name() + ": " + Checkers.describe(cause));
+                    Property.INVARIANTS,
+                    "on node " + node.name() + ": " + Checkers.describe(cause));
         }
 
         @Override

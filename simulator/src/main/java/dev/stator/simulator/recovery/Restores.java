@@ -21,8 +21,8 @@ import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
 import dev.stator.simulator.recovery.Promises.Table;
@@ -73,7 +73,7 @@ final class Restores {
                             .computeIfAbsent(backup.arn(), _ -> items)
                             .equals(items)) {
                         throw new BrokenPromise(
-                                Rule.CONTENTS, "two restores of " + backup + " differ");
+                                Property.CONTENTS, "two restores of " + backup + " differ");
                     }
                 });
     }
@@ -200,7 +200,7 @@ final class Restores {
     private static void judge(Object source, Optional<String> difference) {
         if (difference.isPresent()) {
             throw new BrokenPromise(
-                    Rule.CONTENTS, "in a copy of %s, %s".formatted(source, difference.get()));
+                    Property.CONTENTS, "in a copy of %s, %s".formatted(source, difference.get()));
         }
     }
 

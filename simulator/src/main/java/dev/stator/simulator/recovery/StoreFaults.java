@@ -1,8 +1,8 @@
 package dev.stator.simulator.recovery;
 
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.SimulatedPlace;
-import dev.stator.simulator.recovery.BrokenPromise.Rule;
 import dev.stator.simulator.recovery.Promises.Table;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ final class StoreFaults {
         Optional<Long> after = latestOf(table);
         if (before.isPresent() && after.filter(millis -> millis < before.get()).isPresent()) {
             throw new BrokenPromise(
-                    Rule.CLAIMS,
+                    Property.CLAIMS,
                     "the latest restorable time of %s goes back from %d to %d"
                             .formatted(table.name(), before.get(), after.get()));
         }
@@ -70,7 +70,7 @@ final class StoreFaults {
         api.pass(LONG_OUTAGE);
         if (api.statusOf(table.name()).isEmpty()) {
             throw new BrokenPromise(
-                    Rule.DURABILITY, table.name() + " is gone before the archive has it");
+                    Property.DURABILITY, table.name() + " is gone before the archive has it");
         }
         end.run();
         site.awaitSystemBackup(table, deletedMillis);

@@ -272,7 +272,7 @@ final class BusyPartition implements ClusterObserver {
 
     @Override
     public void replicaStopped(SimulatedNode node, GroupId stopped, String reason) {
-        violations.add("nodes", reason);
+        violations.add(Property.INVARIANTS, reason);
     }
 
     @Override

@@ -80,6 +80,7 @@ class SnapshotCopyTest {
                                         FeatureLevel.HIGHEST))
                         .flatMap(copy -> copy.violations.found().stream());
 
-        assertThat(found.findFirst().map(Violation::checker)).contains("snapshots");
+        assertThat(found.findFirst().map(violation -> violation.property().toString()))
+                .contains("snapshots");
     }
 }
