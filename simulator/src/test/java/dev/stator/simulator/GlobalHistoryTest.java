@@ -3,6 +3,7 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.global.GlobalHistory.Incident;
