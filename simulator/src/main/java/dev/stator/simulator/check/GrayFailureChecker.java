@@ -32,9 +32,9 @@ import java.util.TreeMap;
  * </ul>
  *
  * <p>The manual allows three exceptions. A write that is sent over a flickering link may have an
- * unknown outcome. A leader is elected again if a rival of its election has promised a higher
- * ballot, and so may the writes that are under way then. Below the feature level of relays, a write
- * over any broken link may be lost, and a single broken link may fail any request.
+ * unknown outcome. A leader outbids a rival of its own election, and the outcome of its pending
+ * writes is then unknown. Below the feature level of relays, a write over any broken link may be
+ * lost, and a single broken link may fail any request.
  */
 public final class GrayFailureChecker {
 
