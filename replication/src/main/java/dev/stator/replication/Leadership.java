@@ -233,7 +233,7 @@ final class Leadership {
         byte[] next =
                 present.isJoint()
                         ? present.succeeded()
-                        : change.next(present, followers, acceptor.log().lastLsn());
+                        : change.next(present, followers, acceptor.log().lastLsn(), nowNanos);
         if (next == null) {
             next =
                     change.withoutSilentVoter(
@@ -254,7 +254,13 @@ final class Leadership {
 
     private boolean hasNextLeader() {
         long lsn = Math.max(retention.trimLsn(), ballotStartLsn);
-        return MemberChange.hasNextLeader(configuration(), leases.self(), followers, lsn);
+        return MemberChange.hasNextLeader(configuration(), followers, selfMatchLsn, lsn);
+    }
+
+    /** Former members forget their replicas once the last configuration is committed. */
+    private boolean mayCommit() {
+        Configuration present = configuration();
+        return acceptor.committedLsn() >= present.lsn() || present.isJoint() || hasNextLeader();
     }
 
     /**
@@ -587,7 +593,7 @@ final class Leadership {
     private void advanceCommit(long nowNanos) {
         long lsn = electorate.agreedLsn(selfMatchLsn);
         long before = acceptor.committedLsn();
-        if (lsn < ballotStartLsn || lsn <= before || !(electorate.hasLeader() || hasNextLeader())) {
+        if (lsn < ballotStartLsn || lsn <= before || !mayCommit()) {
             return;
         }
         for (long committed = before + 1; committed <= lsn; committed++) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A new member that has once lost its disk is admitted only when all voters have confirmed the
  * leader. So a voter that does not answer, and is to lose its vote anyway, loses it first.
  *
- * <p>A leader that is no storage member afterwards proposes the last configuration, and commits it,
- * only when a storage member could take over. Log replicas may be a majority without one.
+ * <p>Log replicas may be a majority without a storage member. So the leader proposes the joint
+ * configuration only while one of the wanted storage members answers. It proposes the last
+ * configuration, and commits it, only when one of them could be elected after a crash.
  *
  * <p>Who leads next ends a joint configuration that it finds, and knows nothing else of the change:
  * it has to be asked again.
@@ -49,42 +50,45 @@ final class MemberChange {
     }
 
     /**
-     * The payload of the joint configuration, once all new members have caught up; else null. To be
-     * asked from time to time.
+     * The payload of the joint configuration, once all new members have caught up and a storage
+     * member answers; else null. To be asked from time to time.
      */
-    byte @Nullable [] next(Configuration present, Map<NodeId, Progress> followers, long lastLsn) {
+    byte @Nullable [] next(
+            Configuration present, Map<NodeId, Progress> followers, long lastLsn, long nowNanos) {
         if (isDone(present)) {
             return null;
         }
         boolean caughtUp = true;
+        boolean storageAnswers = false;
         for (Member member : wanted) {
             Progress follower = followers.get(member.node());
+            storageAnswers |= member.role() == Member.Role.STORAGE && !isSilent(follower, nowNanos);
             if (follower != null && isPromoted(member, present)) {
                 caughtUp &= follower.catchesUpWith(lastLsn, member.role() == Member.Role.STORAGE);
                 caughtUp &= follower.matchLsn >= present.lsn();
             }
         }
-        if (!caughtUp) {
-            return null;
-        }
-        return present.joinedBy(wanted);
+        return caughtUp && storageAnswers ? present.joinedBy(wanted) : null;
     }
 
     /**
-     * Whether somebody could lead once a change has ended: the leader itself, or a storage member
-     * that has the items, holds the configuration, and can adopt a longer log.
+     * Whether somebody could lead once a change has ended: a storage member that has the items, has
+     * synced the configuration, and can adopt a longer log. The leader is no exception, since a
+     * crash takes the end of its log.
      *
+     * @param selfMatchLsn up to where the leader has synced its log
      * @param lsn of an entry of the leader's ballot that is not below the cut of the logs
      */
     static boolean hasNextLeader(
-            Configuration present, NodeId leader, Map<NodeId, Progress> followers, long lsn) {
+            Configuration present, Map<NodeId, Progress> followers, long selfMatchLsn, long lsn) {
         for (Member member : present.isJoint() ? present.successors() : present.members()) {
-            Progress follower = followers.get(member.node());
-            boolean isReady =
-                    follower != null
-                            && follower.flushes()
-                            && follower.matchLsn >= Math.max(present.lsn(), lsn);
-            if (member.role() == Member.Role.STORAGE && (isReady || member.node().equals(leader))) {
+            Progress follower = followers.get(member.node()); // Null for the leader.
+            boolean hasItems =
+                    follower == null || (follower.livesOnLog() && follower.flushedLsn > 0);
+            long matchLsn = follower == null ? selfMatchLsn : follower.matchLsn;
+            if (member.role() == Member.Role.STORAGE
+                    && hasItems
+                    && matchLsn >= Math.max(present.lsn(), lsn)) {
                 return true;
             }
         }

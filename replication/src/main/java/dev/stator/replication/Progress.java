@@ -162,9 +162,13 @@ final class Progress {
         return reportedLsn < logStartLsn ? 0 : reportedLsn;
     }
 
-    /** Only the last report of a log replica counts, since it does not ask for items it loses. */
+    /**
+     * A report of no items cancels the earlier ones, since the member's Unfilled may be lost. Only
+     * the last report of a log replica counts, since it does not ask for items it loses.
+     */
     void reportsFlushed(long lsn) {
-        flushedLsn = Math.max(storesItems ? flushedLsn : 0, keptOf(lsn));
+        long keptLsn = keptOf(lsn);
+        flushedLsn = storesItems && keptLsn > 0 ? Math.max(flushedLsn, keptLsn) : keptLsn;
     }
 
     /** Whether the member says more than it has said before. */

@@ -175,13 +175,14 @@ class JointConfigurationTest extends OneMember {
     @Test
     void aLeaderThatIsExchangedTakesNoWritesAndGoesWithTheCommit() {
         Ballot ballot = lead();
-        member.receive(B, confirmed(ballot, 1));
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         member.group.changeMembers(List.of(storing(B), storing(C)), now);
-        member.receive(B, confirmed(ballot, 2));
+        member.receive(B, new GroupMessage.Accepted(ballot, 2, 1, 1, 1));
         member.receive(C, confirmed(ballot, 2));
         assertThat(member.group.propose(new byte[1])).isEmpty();
 
-        member.receive(B, confirmed(ballot, 3));
+        member.receive(B, new GroupMessage.Accepted(ballot, 3, 2, 1, 1));
         assertThat(member.removals).as("its own copy counts no more").isZero();
 
         member.receive(C, confirmed(ballot, 3));
@@ -218,7 +219,7 @@ class JointConfigurationTest extends OneMember {
         member.group.changeMembers(voting, now);
         assertThat(member.group.configuration().successors()).isEmpty();
 
-        member.receive(E, confirmed(ballot, 5));
+        member.receive(E, new GroupMessage.Accepted(ballot, 5, 5, 1, 0));
         member.group.changeMembers(voting, now);
         assertThat(member.group.configuration().successors()).isEqualTo(voting);
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 class RoleChangeTest extends OneMember {
     private static final List<Member> C_LOGS = List.of(storing(A), storing(B), logging(C));
     private static final List<Member> ONLY_C_STORES = List.of(logging(A), logging(B), storing(C));
+    private static final List<Member> ONLY_A_STORES = List.of(storing(A), logging(B), logging(C));
 
     private static Member logging(NodeId node) {
         return new Member(node, Member.Role.LOG);
@@ -16,6 +17,12 @@ class RoleChangeTest extends OneMember {
 
     private static GroupMessage.Accepted flushed(Ballot ballot, long lsn, long flushedLsn) {
         return new GroupMessage.Accepted(ballot, lsn, lsn, flushedLsn, 0);
+    }
+
+    /** The member has the first two entries and their items, and grants a lease. */
+    private void grantedBy(NodeId node, Ballot ballot) {
+        renewedBy(node, 1);
+        member.receive(node, new GroupMessage.Accepted(ballot, 2, 2, 2, 1));
     }
 
     /** A leads, and has cut two entries that it and B have flushed. */
@@ -114,21 +121,145 @@ class RoleChangeTest extends OneMember {
     @Test
     void aLeaderGoesOnlyWhenASuccessorKnowsThatItMayLead() {
         Ballot ballot = leadAndCut(MEMBERS);
-        member.receive(C, flushed(ballot, 2, 2));
+        grantedBy(C, ballot);
         ask(ONLY_C_STORES);
         member.receive(B, confirmed(ballot, 3));
         assertThat(member.group.committedLsn()).isEqualTo(3);
         assertThat(member.group.configuration().isJoint()).isTrue();
 
-        member.receive(C, confirmed(ballot, 3));
+        member.receive(C, flushed(ballot, 3, 2));
         member.group.onTick(now, true);
         assertThat(member.group.configuration().members()).isEqualTo(ONLY_C_STORES);
 
         member.group.onPersisted(member.records, now);
         member.receive(B, confirmed(ballot, 4));
         assertThat(member.group.committedLsn()).isEqualTo(3);
-        member.receive(C, confirmed(ballot, 4));
+        member.receive(C, flushed(ballot, 4, 2));
         assertThat(member.group.leads()).as("as a log replica").isFalse();
+    }
+
+    /** A has the only items beside C's, and has proposed the joint configuration, as entry 3. */
+    private Ballot handItemsToC() {
+        Ballot ballot = leadAndCut(ONLY_A_STORES);
+        grantedBy(C, ballot);
+        ask(ONLY_C_STORES);
+        assertThat(member.group.configuration().successors()).isEqualTo(ONLY_C_STORES);
+        return ballot;
+    }
+
+    /** Its Unfilled may be lost. */
+    @Test
+    void aSuccessorThatReportsNoItemsAnyMoreEndsNoJointConfiguration() {
+        Ballot ballot = handItemsToC();
+
+        member.receive(C, flushed(ballot, 3, 0));
+        assertThat(member.group.committedLsn()).isEqualTo(3);
+        assertThat(member.group.configuration().isJoint()).isTrue();
+
+        member.receive(C, flushed(ballot, 3, 3));
+        member.group.onTick(now, true);
+        assertThat(member.group.configuration().members()).isEqualTo(ONLY_C_STORES);
+    }
+
+    @Test
+    void aLeaderKeepsItsItemsIfItsSuccessorConfirmsTheLastConfigurationWithoutAny() {
+        Ballot ballot = handItemsToC();
+        member.receive(C, flushed(ballot, 3, 2));
+        assertThat(member.group.configuration().members()).isEqualTo(ONLY_C_STORES);
+
+        member.receive(C, flushed(ballot, 4, 0));
+
+        assertThat(member.group.committedLsn()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewLeaderWaitsUntilItsSuccessorHasReportedItems() {
+        member = new MemberA(false, 0, List.of(), Limits.DEFAULT);
+        member.group.startFrom(
+                0, Ballot.NONE, new Configuration(0, Ballot.NONE, ONLY_A_STORES, ONLY_C_STORES));
+        Ballot ballot = lead();
+
+        member.receive(C, flushed(ballot, 1, 0));
+        member.group.onTick(now, true);
+
+        assertThat(member.group.committedLsn()).isEqualTo(1);
+        assertThat(member.group.configuration().isJoint()).isTrue();
+    }
+
+    /** A snapshot empties the store first. */
+    @Test
+    void aSuccessorThatIsSentASnapshotEndsNoJointConfiguration() {
+        Ballot ballot = handItemsToC();
+        member.group.snapshotBegins(C, 2);
+
+        member.receive(C, flushed(ballot, 3, 2));
+
+        assertThat(member.group.committedLsn()).isEqualTo(3);
+        assertThat(member.group.configuration().isJoint()).isTrue();
+    }
+
+    /** Log replicas would commit a joint configuration that only the silent member could end. */
+    @Test
+    void noChangeBeginsWhileItsOnlyStorageMemberIsSilent() {
+        NodeId d = new NodeId(0, 4);
+        Ballot ballot = leadAndCut(C_LOGS);
+        List<Member> wanted =
+                List.of(logging(d), storing(B), logging(C), new Member(A, Member.Role.ABSENT));
+        ask(wanted);
+        grantedBy(C, ballot);
+        grantedBy(d, ballot);
+
+        ask(wanted);
+        assertThat(member.group.configuration().isJoint()).isFalse();
+
+        grantedBy(B, ballot);
+        ask(wanted);
+        assertThat(member.group.configuration().successors()).isEqualTo(wanted);
+    }
+
+    /** B and C confirm and flush an entry, while A's WAL syncs nothing. */
+    private void othersFlush(Ballot ballot, long lsn) {
+        member.group.flush(now);
+        member.group.onMessage(B, flushed(ballot, lsn, lsn), now);
+        member.group.onMessage(C, flushed(ballot, lsn, lsn), now);
+        member.group.onTick(now, true);
+    }
+
+    /** After a crash it could not adopt the others' logs, and nobody else may lead. */
+    @Test
+    void aLeaderThatStaysEndsNoJointConfigurationWhileItsWalEndsBelowTheCut() {
+        Ballot ballot = leadAndCut(MEMBERS);
+        member.receive(C, flushed(ballot, 2, 2));
+        member.group.changeMembers(ONLY_A_STORES, now);
+        member.group.changeMembers(ONLY_A_STORES, now);
+        long recordsWithJoint = member.records;
+        member.group.propose(new byte[1]);
+        othersFlush(ballot, 4);
+        assertThat(member.group.committedLsn()).isEqualTo(4);
+
+        member.group.onPersisted(recordsWithJoint, now);
+        member.group.onTick(now, true);
+        assertThat(member.group.configuration().isJoint()).isTrue();
+
+        member.group.onPersisted(member.records, now);
+        member.group.onTick(now, true);
+        assertThat(member.group.configuration().members()).isEqualTo(ONLY_A_STORES);
+    }
+
+    /** After a crash it would need the votes of former members, who forget their replicas. */
+    @Test
+    void aLeaderThatStaysCommitsTheLastConfigurationOnlyAfterItsOwnSync() {
+        Ballot ballot = leadAndCut(MEMBERS);
+        member.receive(C, flushed(ballot, 2, 2));
+        ask(ONLY_A_STORES);
+        othersFlush(ballot, 3);
+        assertThat(member.group.configuration().members()).isEqualTo(ONLY_A_STORES);
+
+        othersFlush(ballot, 4);
+        assertThat(member.group.committedLsn()).isEqualTo(3);
+
+        member.group.onPersisted(member.records, now);
+        assertThat(member.group.committedLsn()).isEqualTo(4);
     }
 
     /** A log replica that was to get the items has cut its log at its snapshot. */
@@ -163,7 +294,7 @@ class RoleChangeTest extends OneMember {
     @Test
     void aLeaderThatGoesCutsNothing() {
         Ballot ballot = leadAndCut(MEMBERS);
-        member.receive(C, flushed(ballot, 2, 2));
+        grantedBy(C, ballot);
         ask(List.of(new Member(B, Member.Role.ABSENT), storing(C)));
         member.receive(C, flushed(ballot, 3, 2));
         assertThat(member.group.configuration().isJoint()).isFalse();
