@@ -136,6 +136,24 @@ public final class Leases {
     }
 
     /**
+     * Returns whether a member is silent or its link flickers, while members with items form a
+     * quorum without it. It may never catch up, so writers are not slowed for it.
+     */
+    public boolean canSpare(NodeId peer, Configuration configuration, long nowNanos) {
+        return !isSteady(peer, nowNanos)
+                && configuration.isQuorum(
+                        configuration.all().stream()
+                                .map(Member::node)
+                                .filter(node ->
+                                        configuration.mayLead(node) && isSteady(node, nowNanos))
+                                .toList());
+    }
+
+    private boolean isSteady(NodeId node, long nowNanos) {
+        return node.equals(self) || (hears(node, nowNanos) && !flickers(node, nowNanos));
+    }
+
+    /**
      * Whether a grant of this node to the given run of another one is still running. Once a later
      * run was heard, the earlier one relies on nothing any more.
      */

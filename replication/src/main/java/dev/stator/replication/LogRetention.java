@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
  * <p>While it gets one, and until it has caught up from there, the log above the snapshot stays: or
  * the next snapshot would be due when this one arrives. Nor is anything cut while this leader's is
  * the only store. Where such a log has half of its own bound, writers are slowed down: it grows by
- * a part of what is left, so it never gets there, and they never stand still.
+ * a part of what is left, so it never gets there, and they never stand still. A member that the
+ * group {@linkplain Leases#canSpare can spare} slows nobody, and is left behind at the bound.
  */
 final class LogRetention {
     /** In which time a log would reach its bound if it went on growing as fast as it may. */
@@ -117,12 +118,18 @@ final class LogRetention {
             storesAlone &= !follower.flushes() || !leases.hears(follower.node, nowNanos);
             follower.endCatchUp(safe);
             boolean catchesUp = follower.catchesUp(leases.timing().stallNanos(), nowNanos);
-            somebodyCatchesUp |= catchesUp;
-            if (catchesUp || !leavesBehind) {
+            boolean isSpared =
+                    catchesUp
+                            && leases.canSpare(
+                                    follower.node, acceptor.log().configuration(), nowNanos);
+            somebodyCatchesUp |= catchesUp && !isSpared;
+            boolean fits = hasRoom && acceptor.log().sizeBytes() < limits.catchUpBytes();
+            boolean holdsLog = catchesUp && (!isSpared || fits || follower.snapshotUnderWay);
+            if (holdsLog || !leavesBehind) {
                 wanted = Math.min(wanted, follower.neededAboveLsn());
             }
             long resumedAboveLsn = follower.resumedAboveLsn(RESUME_NANOS_MAX, nowNanos);
-            if (hasRoom && acceptor.log().sizeBytes() < limits.catchUpBytes()) {
+            if (fits) {
                 wanted = Math.min(wanted, resumedAboveLsn);
             }
         }

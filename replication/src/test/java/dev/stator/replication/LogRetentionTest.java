@@ -160,6 +160,7 @@ class LogRetentionTest extends OneMember {
     /** For what is kept writers are slowed down, and other groups of the node cut theirs. */
     @Test
     void nothingIsKeptForAMemberThatHasCaughtUp() {
+        renewedBy(C, 1);
         renewedBy(B, 1);
         write(RETAINED);
         member.group.snapshotBegins(C, member.group.baseLsn());
@@ -172,8 +173,32 @@ class LogRetentionTest extends OneMember {
         assertThat(member.group.keptLog()).isEqualTo(KeptLog.NONE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"steady", "flickering", "silent"})
+    void aSnapshotSlowsWritersOnlyOverASteadyLink(String link) {
+        write(RETAINED);
+        long snapshot = member.group.baseLsn();
+        member.group.snapshotBegins(C, snapshot);
+        for (int answers = 0; answers < 3 && !link.equals("silent"); answers++) {
+            if (link.equals("flickering")) {
+                var _ = nextHeartbeatTo(C); // It is lost.
+            }
+            renewedBy(C, 1);
+        }
+        renewedBy(B, 1);
+
+        int written = 0;
+        while (written < CATCH_UP / RETAINED && write(RETAINED)) {
+            written++;
+        }
+
+        assertThat(written).isEqualTo(CATCH_UP / RETAINED / (link.equals("steady") ? 2 : 1));
+        assertThat(member.group.baseLsn()).isEqualTo(snapshot);
+    }
+
     @Test
     void writersAreSlowedDownWhereTheLogOfAMemberThatCatchesUpIsLong() {
+        renewedBy(C, 1);
         write(RETAINED);
         member.group.snapshotBegins(C, member.group.baseLsn());
         int atOnce = 0;

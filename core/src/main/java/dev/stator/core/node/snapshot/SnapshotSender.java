@@ -50,6 +50,7 @@ public final class SnapshotSender {
         if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
                 && !splits.holdsSnapshotBack(replica)
                 && !transfers.containsKey(target)
+                && !keepsTooMuchLog(replica, follower)
                 && transfers.size() < TRANSFERS_MAX
                 && shard.logs().hasRoom()) {
             SnapshotTransfer transfer =
@@ -57,6 +58,14 @@ public final class SnapshotSender {
             transfers.put(target, transfer);
             transfer.begin();
         }
+    }
+
+    /** No writer is slowed for a follower that can be spared, so its snapshot ends at the bound. */
+    boolean keepsTooMuchLog(HostedReplica replica, NodeId follower) {
+        return (replica.group().logSizeBytes() >= shard.limits().catchUpBytes()
+                        || !shard.logs().hasRoom())
+                && shard.leases()
+                        .canSpare(follower, replica.group().configuration(), shard.nowNanos());
     }
 
     /** Takes a receiver's answer. */

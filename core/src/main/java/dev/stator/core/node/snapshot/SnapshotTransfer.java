@@ -255,6 +255,7 @@ final class SnapshotTransfer {
         boolean waits = source == null || !unanswered.isEmpty();
         boolean hasBegun = source != null && (!waits || unanswered.element().index() > 0);
         if (!maySend()
+                || sender.keepsTooMuchLog(replica, follower)
                 || (!hasBegun && !replica.group().needsSnapshot(follower)) // The offer is stale.
                 || (waits && shard.nowNanos() - progressAtNanos >= shard.timing().stallNanos())) {
             end();
