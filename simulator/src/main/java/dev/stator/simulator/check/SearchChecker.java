@@ -38,7 +38,7 @@ public final class SearchChecker {
 
     private final Map<ByteBuffer, Version> latest = new HashMap<>();
 
-    /** By group and LSN, when items or entries changed. */
+    /** By group and LSN, when items or entries changed, or the group was split. */
     private final Map<Long, NavigableMap<Long, Long>> changeTimes = new HashMap<>();
 
     /** For each search under way, the time up to which the asked replicas had all changes. */
@@ -75,6 +75,10 @@ public final class SearchChecker {
             batch.writes().stream()
                     .filter(write -> StoreKey.isItem(write.key()))
                     .forEach(write -> committed(batch, write));
+            if (batch.child()
+                    .isPresent()) { // A replica that lacks a split lacks the child's writes too.
+                changeTimesOf(batch.groupId()).put(batch.appliedLsn(), now);
+            }
         }
     }
 

@@ -98,7 +98,9 @@ public final class TriggerClient {
 
     /** Waits until all mappings are enabled for good. The streams must still be enabled. */
     public void awaitEnabled() {
-        await(() -> all(owner -> owner.isEnabled), "the mappings are not enabled");
+        await(
+                () -> all(owner -> owner.isEnabled || owner.hasEndedWithItsTable()),
+                "the mappings are not enabled");
     }
 
     /** Checks the end, once nothing is written any more. */
@@ -173,6 +175,12 @@ public final class TriggerClient {
             checker.owesAll(uuid);
             label = Objects.requireNonNull(source.descriptor().settings().stream()).label();
             look();
+        }
+
+        boolean hasEndedWithItsTable() {
+            return !TABLES.contains(uuid)
+                    && workload.globalTable().isEmpty()
+                    && progress.stopReason().isPresent();
         }
 
         void awaitStream() {
