@@ -66,6 +66,13 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
                 : routed;
     }
 
+    /** Returns what tells the sender that a relay could not pass its envelope on; else null. */
+    public static @Nullable Envelope returned(Envelope undelivered) {
+        return undelivered.message() instanceof RelayMessage.RelayedFrom(var sender, var content)
+                ? between(undelivered.from().node(), sender, new RelayMessage.NotRelayed(content))
+                : null;
+    }
+
     /**
      * What members of a group say to each other is never relayed. A vote or a lease counts only
      * from a run of a node that the receiver has admitted itself.

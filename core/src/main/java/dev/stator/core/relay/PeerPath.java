@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * UNREACHABLE  neither works, as at first
  * </pre>
  *
- * Time is counted in ticks of this process. So its own pause is one tick, and fails no path.
+ * <p>A relay can name any sender, so relayed messages count only while the direct link is in doubt.
+ * The node sends through a relay only while its probes are answered over it. Those answers end
+ * {@link #LOST_TICKS} before its messages are dropped.
+ *
+ * <p>Time is counted in ticks of this process. So its own pause is one tick, and fails no path.
  */
 final class PeerPath {
     /** A heartbeat's answer is overdue. */
@@ -53,6 +57,15 @@ final class PeerPath {
     /** The way that failed while it was chosen, until it answers or is given up. */
     private @Nullable Way failed;
 
+    /** The first tick since which nothing was sent over the failed way. */
+    private long leftTick;
+
+    /** The last tick at which the direct link's answer was overdue. */
+    private long overdueTick;
+
+    /** Whether this node has refused the run that has greeted it last. */
+    private boolean isRefused;
+
     /** Whether a relay has answered while the direct link's answer is overdue. */
     private boolean isBroken;
 
@@ -69,12 +82,39 @@ final class PeerPath {
             answeredDirectly(tick);
             return;
         }
-        isBroken |= tick - direct.answeredTick >= PROBE_TICKS;
+        isBroken |= isOverdue(tick);
         if (relayed != null && relay.equals(relayed.relay)) {
             relayed.answeredTick = tick;
         } else if (workingRelay(tick) == null) {
             relayed = new Way(relay, tick);
         }
+    }
+
+    private boolean isOverdue(long tick) {
+        return tick - direct.answeredTick >= PROBE_TICKS;
+    }
+
+    /**
+     * The node has sent a call or an answer through a relay. If the direct link is overdue here
+     * too, it fails at once, so that the reply does not take it.
+     */
+    void peerRelays(long tick) {
+        if (isDirect() && isOverdue(tick)) {
+            direct.answeredTick = tick - FAILED_TICKS;
+            leftTick = tick + 1;
+        }
+    }
+
+    void greeted(boolean isAdmitted) {
+        isRefused = !isAdmitted;
+    }
+
+    boolean answersRelayedProbes(long tick) {
+        return !isRefused && tick - overdueTick <= STEADY_TICKS;
+    }
+
+    boolean takesRelayed(long tick) {
+        return answersRelayedProbes(tick - LOST_TICKS);
     }
 
     private void answeredDirectly(long tick) {
@@ -90,6 +130,9 @@ final class PeerPath {
     /** Chooses the path by the answers so far, and returns whether it is another one. */
     boolean choose(long tick) {
         Way before = chosen;
+        if (isOverdue(tick)) {
+            overdueTick = tick;
+        }
         if (workingRelay(tick) != null && (!direct.works(tick) || tick < relayedUntilTick)) {
             chosen = relayed;
         } else {
@@ -97,6 +140,7 @@ final class PeerPath {
         }
         if (before != null && !before.works(tick)) {
             failed = before;
+            leftTick = Math.max(leftTick, tick);
         }
         return chosen != before;
     }
@@ -110,11 +154,14 @@ final class PeerPath {
         return isLost;
     }
 
+    /** Returns for how long calls have avoided the path that has failed last. */
+    long ticksSinceLeft(long tick) {
+        return tick - leftTick;
+    }
+
     /** Returns whether to send probes now. A link whose heartbeats are answered needs none. */
     boolean probes(long tick) {
-        boolean isDue =
-                tick >= nextProbeTick
-                        && (tick - direct.answeredTick >= PROBE_TICKS || tick < relayedUntilTick);
+        boolean isDue = tick >= nextProbeTick && (isOverdue(tick) || tick < relayedUntilTick);
         if (isDue) {
             nextProbeTick = tick + PROBE_EVERY_TICKS;
         }

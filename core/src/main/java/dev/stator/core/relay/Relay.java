@@ -1,11 +1,13 @@
 package dev.stator.core.relay;
 
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.RelayMessage;
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
@@ -17,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +35,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A message is sent once, over one path, and passes one relay at most. So it can be lost or
  * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct.
  *
+ * <p>A relayed message is dropped unless its sender and its relay are two other nodes of the
+ * cluster, the direct link to the sender is in doubt, and this node has not refused the sender.
+ *
  * <p>One thread at a time may use it.
  */
 public final class Relay {
     public static final long TICK_MILLIS = 100;
 
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
+
     private final NodeId self;
     private final Consumer<Envelope> send;
-    private final Consumer<NodeId> lost;
+    private final Callers callers;
     private final Map<NodeId, PeerPath> peers = new TreeMap<>();
 
     /** Never iterated. */
@@ -49,13 +58,20 @@ public final class Relay {
     private long tick;
 
     /**
-     * @param send sends over the direct link
-     * @param lost is told of a node that will not answer what it was sent over a failed path
+     * How the routers learn of failures.
+     *
+     * @param undelivered takes a router's message that will certainly not arrive
+     * @param lost takes a node, and the age in nanoseconds from which its calls get no answer
      */
-    public Relay(NodeId self, Consumer<Envelope> send, Consumer<NodeId> lost) {
+    public record Callers(Consumer<Envelope> undelivered, ObjLongConsumer<NodeId> lost) {}
+
+    /**
+     * @param send sends over the direct link
+     */
+    public Relay(NodeId self, Consumer<Envelope> send, Callers callers) {
         this.self = self;
         this.send = send;
-        this.lost = lost;
+        this.callers = callers;
     }
 
     public Paths paths() {
@@ -73,6 +89,14 @@ public final class Relay {
         }
         peers.keySet().removeIf(node -> !zones.containsKey(node));
         publish();
+    }
+
+    /** A run of a node has greeted this one. After a refusal, no relay speaks for that node. */
+    public void greeted(NodeId node, boolean isAdmitted) {
+        PeerPath path = peers.get(node);
+        if (path != null) {
+            path.greeted(isAdmitted);
+        }
     }
 
     /** Returns whether {@link #receive} has to see a message from another node. */
@@ -96,12 +120,10 @@ public final class Relay {
         switch (message) {
             case RelayMessage.Probe() -> answerProbe(from, null);
             case RelayMessage.ProbeAnswer() -> answered(from, null);
-            case RelayMessage.RelayTo(NodeId receiver, var content) -> {
-                if (peers.containsKey(receiver)) {
-                    var relayed = new RelayMessage.RelayedFrom(from, content);
-                    send.accept(Paths.between(self, receiver, relayed));
-                }
-            }
+            case RelayMessage.RelayTo(NodeId receiver, var content) ->
+                    passOn(from, receiver, content);
+            case RelayMessage.NotRelayed(var content) ->
+                    takeBack(from, MessageCodec.decode(content.unsafeArray()));
             case RelayMessage.RelayedFrom(NodeId sender, var content) -> {
                 return receiveRelayed(sender, from, MessageCodec.decode(content.unsafeArray()));
             }
@@ -109,15 +131,51 @@ public final class Relay {
         return null;
     }
 
+    private void passOn(NodeId sender, NodeId receiver, Bytes content) {
+        send.accept(
+                areOtherNodes(sender, receiver)
+                        ? Paths.between(
+                                self, receiver, new RelayMessage.RelayedFrom(sender, content))
+                        : Paths.between(self, sender, new RelayMessage.NotRelayed(content)));
+    }
+
+    private boolean areOtherNodes(NodeId one, NodeId another) {
+        return !one.equals(another) && peers.containsKey(one) && peers.containsKey(another);
+    }
+
+    /** Returns the path to a node if the relay's word about that node counts now; else null. */
+    private @Nullable PeerPath pathInDoubt(NodeId node, NodeId relay) {
+        PeerPath path = areOtherNodes(node, relay) ? peers.get(node) : null;
+        return path != null && path.takesRelayed(tick) ? path : null;
+    }
+
+    /** Only routers act on a loss. The other roles repeat what stays unanswered. */
+    private void takeBack(NodeId relay, Envelope envelope) {
+        if (!envelope.from().node().equals(self)) {
+            throw new MalformedEncodingException("a returned message is of another node");
+        }
+        if (envelope.from().role() == Address.Role.ROUTER
+                && pathInDoubt(envelope.to().node(), relay) != null) {
+            callers.undelivered().accept(envelope);
+        }
+    }
+
     private @Nullable Envelope receiveRelayed(NodeId sender, NodeId relay, Envelope envelope) {
         if (!envelope.from().node().equals(sender) || !envelope.to().node().equals(self)) {
             throw new MalformedEncodingException("a relayed message is of other nodes");
         }
+        PeerPath path = pathInDoubt(sender, relay);
+        if (path == null) {
+            return null;
+        }
         if (envelope.message() instanceof RelayMessage.Probe) {
-            answerProbe(sender, relay);
+            if (path.answersRelayedProbes(tick)) {
+                answerProbe(sender, relay);
+            }
         } else if (envelope.message() instanceof RelayMessage.ProbeAnswer) {
             answered(sender, relay);
         } else if (Paths.mayBeRelayed(envelope)) {
+            path.peerRelays(tick);
             answered(sender, relay); // The sender has tried this relay in both directions.
             return envelope;
         } else {
@@ -160,7 +218,7 @@ public final class Relay {
         }
         peers.forEach((node, path) -> {
             if (path.givesUp(tick)) {
-                lost.accept(node);
+                callers.lost().accept(node, path.ticksSinceLeft(tick) * TICK_NANOS);
             }
             if (path.probes(tick)) {
                 probe(node, path);

@@ -65,11 +65,12 @@ final class Attempts {
         return true;
     }
 
-    /** Nothing that was sent to the node and is not answered will be. */
-    void disconnected(NodeId node) {
+    /** Nothing that was sent to the node up to that time, and is not answered, will be. */
+    void giveUp(NodeId node, long sentUntilNanos) {
         List<Long> lost = new ArrayList<>();
         for (Map.Entry<Long, Attempt> entry : waiting.entrySet()) {
-            if (entry.getValue().node.equals(node)) {
+            long sentNanos = entry.getValue().deadlineNanos - timeoutNanos;
+            if (entry.getValue().node.equals(node) && sentNanos - sentUntilNanos <= 0) {
                 lost.add(entry.getKey());
             }
         }

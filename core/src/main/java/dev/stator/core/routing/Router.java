@@ -289,8 +289,13 @@ public final class Router {
 
     /** What was sent to the node and is not answered may have arrived, but nothing will come. */
     public void disconnected(NodeId node, long nowNanos) {
+        giveUp(node, 0, nowNanos);
+    }
+
+    /** The same for the calls that are at least this old. Younger ones have taken another path. */
+    public void giveUp(NodeId node, long ageNanos, long nowNanos) {
         core.agenda().begin(nowNanos);
-        core.disconnected(node);
+        core.giveUp(node, core.nowNanos() - ageNanos);
         core.agenda().finish();
     }
 

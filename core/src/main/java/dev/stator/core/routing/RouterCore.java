@@ -239,11 +239,11 @@ final class RouterCore {
         }
     }
 
-    void disconnected(NodeId node) {
-        asks.disconnected(node);
-        reads.disconnected(node);
-        writes.disconnected(node);
-        parked.disconnected(node);
+    void giveUp(NodeId node, long sentUntilNanos) {
+        asks.giveUp(node, sentUntilNanos);
+        reads.giveUp(node, sentUntilNanos);
+        writes.giveUp(node, sentUntilNanos);
+        parked.giveUp(node, sentUntilNanos);
         allowances.disconnected(node);
     }
 

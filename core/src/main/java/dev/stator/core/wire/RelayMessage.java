@@ -26,4 +26,8 @@ public sealed interface RelayMessage extends Message {
     /** From the relay to the receiver of an envelope. */
     @Tag(value = 4, since = FeatureLevel.RELAYS)
     record RelayedFrom(NodeId sender, Bytes envelope) implements RelayMessage {}
+
+    /** From the relay back to the sender of an envelope that has certainly not left the relay. */
+    @Tag(value = 5, since = FeatureLevel.RELAYS)
+    record NotRelayed(Bytes envelope) implements RelayMessage {}
 }

@@ -60,19 +60,31 @@ class RelayTest {
     private final Deque<Envelope> underWay = new ArrayDeque<>();
     private final List<Envelope> delivered = new ArrayList<>();
     private final List<NodeId> lost = new ArrayList<>();
+    private final List<Long> lostAgesMillis = new ArrayList<>();
+    private final List<Envelope> undelivered = new ArrayList<>();
     private int level = FeatureLevel.RELAYS;
     private boolean shardsRun = true;
     private int probes;
 
     RelayTest() {
         for (ClusterNode node : NODES) {
-            List<NodeId> own = node.node().equals(A) ? lost : new ArrayList<>();
-            Relay relay = new Relay(node.node(), underWay::add, own::add);
+            Relay relay = new Relay(node.node(), underWay::add, callersAt(node.node()));
             relay.become(NODES);
             relays.put(node.node(), relay);
         }
         run(2);
         probes = 0;
+    }
+
+    private Relay.Callers callersAt(NodeId node) {
+        return new Relay.Callers(
+                undelivered::add,
+                (other, ageNanos) -> {
+                    if (node.equals(A)) {
+                        lost.add(other);
+                        lostAgesMillis.add(ageNanos / 1_000_000);
+                    }
+                });
     }
 
     private Relay at(NodeId node) {
@@ -155,6 +167,95 @@ class RelayTest {
 
         assertThat(paths().relays()).isEqualTo(Map.of(C, BESIDE_A));
         assertThat(lost).as("once for each path").containsExactly(C, C);
+        assertThat(lostAgesMillis)
+                .as("younger calls took the next path")
+                .containsExactly(600L, 600L);
+    }
+
+    @Test
+    void theReplyToARelayedCallAvoidsALinkThatIsOverdue() {
+        cutFor(PeerPath.PROBE_TICKS, A, C);
+        assertThat(paths().isRelayed(C)).isFalse();
+        Envelope call =
+                new Envelope(
+                        new Address(C, Address.Role.ROUTER, 0), Address.memDs(A), CALL.message());
+
+        underWay.add(Paths.through(B, call));
+        carry();
+
+        assertThat(delivered).containsExactly(call);
+        assertThat(paths().isRelayed(C)).isTrue();
+        run(PeerPath.LOST_TICKS);
+        assertThat(lostAgesMillis).as("calls left directly during that tick").containsExactly(500L);
+    }
+
+    @Test
+    void aSenderWhoseLinkWorksIsNotTakenFromARelay() {
+        cutFor(20, A, C);
+        cut.clear();
+        run(PeerPath.STEADY_TICKS + 2);
+        Envelope probe = Paths.between(A, C, new RelayMessage.Probe());
+
+        assertThat(at(C).receive(relayedFrom(A, probe))).isNull();
+        assertThat(underWay).as("answers to the probe").isEmpty();
+        assertThat(at(C).receive(relayedFrom(A, CALL)))
+                .as("sent after the last answer")
+                .isEqualTo(CALL);
+
+        run(PeerPath.LOST_TICKS);
+        assertThat(at(C).receive(relayedFrom(A, CALL))).isNull();
+    }
+
+    @Test
+    void senderAndRelayMustBeTwoOtherNodesOfTheCluster() {
+        cutFor(20, A, C);
+        for (NodeId sender : List.of(C, B, new NodeId(0, 9))) {
+            Envelope call =
+                    new Envelope(
+                            new Address(sender, Address.Role.ROUTER, 0), CALL.to(), CALL.message());
+            assertThat(at(C).receive(relayedFrom(sender, call))).as("from %s", sender).isNull();
+        }
+
+        at(C).become(NODES.stream().filter(node -> !node.node().equals(B)).toList());
+        assertThat(at(C).receive(relayedFrom(A, CALL))).as("through a removed node").isNull();
+    }
+
+    @Test
+    void aRefusedRunFindsNoRelay() {
+        at(C).greeted(A, false);
+        cutFor(20, A, C);
+
+        assertThat(paths().refuses(CALL)).isTrue();
+        assertThat(at(C).receive(relayedFrom(A, CALL))).isNull();
+
+        at(C).greeted(A, true);
+        run(PeerPath.FAILED_TICKS);
+        assertThat(paths().isRelayed(C)).isTrue();
+    }
+
+    @Test
+    void aCallThatCannotLeaveTheRelayReturnsToItsRouter() {
+        cutFor(PeerPath.FAILED_TICKS, A, C);
+        assertThat(at(B).receive(paths().route(CALL))).isNull();
+
+        underWay.add(Objects.requireNonNull(Paths.returned(underWay.remove())));
+        carry();
+
+        assertThat(undelivered).containsExactly(CALL);
+        assertThat(delivered).isEmpty();
+    }
+
+    @Test
+    void aCallForANodeThatTheRelayDoesNotKnowReturnsUnlessItsLinkWorks() {
+        at(B).become(NODES.subList(0, 3));
+        underWay.add(Paths.through(B, CALL));
+        carry();
+        assertThat(undelivered).containsExactly(CALL);
+
+        run(PeerPath.STEADY_TICKS + PeerPath.LOST_TICKS);
+        underWay.add(Paths.through(B, CALL));
+        carry();
+        assertThat(undelivered).hasSize(1);
     }
 
     @Test
@@ -178,7 +279,7 @@ class RelayTest {
     @Test
     void aNodeThatStartsBesideABrokenLinkSendsNoCallOverIt() {
         cut.add(List.of(C, A));
-        relays.put(A, new Relay(A, underWay::add, lost::add));
+        relays.put(A, new Relay(A, underWay::add, callersAt(A)));
         at(A).become(NODES);
         at(A).tick(level);
         assertThat(paths().refuses(CALL)).isTrue();

@@ -288,6 +288,11 @@ final class LittleCluster {
         settle();
     }
 
+    void giveUp(NodeId node, int ageMillis) {
+        router.giveUp(node, TimeUnit.MILLISECONDS.toNanos(ageMillis), nowNanos());
+        settle();
+    }
+
     /** For how long the router wants to be left alone. */
     long idleMillis() {
         return TimeUnit.NANOSECONDS.toMillis(router.idleNanos(nowNanos()));

@@ -131,6 +131,21 @@ class RouterRetryTest extends RouterFixture {
     }
 
     @Test
+    void aFailedPathEndsOnlyTheWritesThatTookIt() {
+        tableLedBy(NODE_B);
+        cluster.silent.add(NODE_B);
+        Client early = cluster.start(calling(WRITE));
+        cluster.advance(100);
+        cluster.start(calling(WRITE));
+        cluster.advance(500);
+
+        cluster.giveUp(NODE_B, 600);
+
+        assertThat(early.error()).isEqualTo(Failures.OUTCOME_UNKNOWN);
+        assertThat(outcomes).hasSize(1);
+    }
+
+    @Test
     void aSilentReplicaIsAskedByOneRequestInAWhile() {
         tableLedBy(NODE_B);
         cluster.silent.add(NODE_A);

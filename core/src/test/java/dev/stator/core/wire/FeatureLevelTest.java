@@ -50,7 +50,7 @@ class FeatureLevelTest {
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
                     "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsTold"
-                            + " Probe ProbeAnswer RelayTo RelayedFrom");
+                            + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

@@ -440,4 +440,9 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     public void disconnected(NodeId lost) {
         byInstance.values().forEach(router -> router.disconnected(lost));
     }
+
+    /** Ends the calls to a node that are at least this old. Any thread may call it. */
+    public void giveUp(NodeId node, long ageNanos) {
+        byInstance.values().forEach(router -> router.giveUp(node, ageNanos));
+    }
 }

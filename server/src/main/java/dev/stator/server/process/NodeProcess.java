@@ -1,6 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.core.relay.Paths;
 import dev.stator.core.relay.Relay;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
@@ -249,7 +248,7 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
-        Transport ofRoles = startRelaying(self, transport, levels, group);
+        RelayingTransport ofRoles = startRelaying(self, transport, levels, group);
         KnownThrottling throttling =
                 new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
         Routers own = newRouters(self, nodes, levels, ofRoles, throttling);
@@ -280,7 +279,7 @@ final class NodeProcess implements RunningServer {
         rpc.onMessage(
                 genesis.clusterId(),
                 self,
-                transport.redialing(runtime::admit),
+                transport.redialing(ofRoles.following(runtime::admit)),
                 this::receive,
                 levels);
         runtime.start();
@@ -295,12 +294,12 @@ final class NodeProcess implements RunningServer {
         return server;
     }
 
-    private Transport startRelaying(
+    private RelayingTransport startRelaying(
             NodeId self, Transport direct, AnnouncedLevels levels, EventLoopGroup group) {
         var callers =
-                new RelayingTransport.Callers(
+                new Relay.Callers(
                         envelope -> routers.ifPresent(all -> all.undelivered(envelope)),
-                        lost -> routers.ifPresent(all -> all.disconnected(lost)));
+                        (lost, ageNanos) -> routers.ifPresent(all -> all.giveUp(lost, ageNanos)));
         var paths = new RelayingTransport(self, direct, levels::inForce, silentNodes, callers);
         relaying = Optional.of(paths);
         group.scheduleWithFixedDelay(paths::tick, 0, Relay.TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -612,7 +611,7 @@ final class NodeProcess implements RunningServer {
     private final class Losses implements RpcTransport.Losses {
         @Override
         public void undelivered(Envelope envelope) {
-            routers.ifPresent(all -> all.undelivered(Paths.original(envelope)));
+            relaying.ifPresent(paths -> paths.undelivered(envelope));
         }
 
         /** Answers a request that an older node cannot read, on behalf of that node. */

@@ -2,14 +2,17 @@ package dev.stator.server.process;
 
 import dev.stator.core.relay.Paths;
 import dev.stator.core.relay.Relay;
+import dev.stator.core.relay.Relay.Callers;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.RelayMessage;
 import dev.stator.replication.NodeId;
+import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.transport.Transport;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +31,10 @@ final class RelayingTransport implements Transport {
     private volatile Paths paths = Paths.DIRECT;
 
     /**
-     * How the routers learn of failures.
-     *
-     * @param undelivered takes a message that has not left
-     * @param lost takes a node that will not answer what it was asked
+     * What this node could not relay. The direct transport reports that from within its call, where
+     * nobody may send, so it waits here until {@link #read} ends.
      */
-    record Callers(Consumer<Envelope> undelivered, Consumer<NodeId> lost) {}
+    private final Queue<Envelope> returning = new ConcurrentLinkedQueue<>();
 
     /**
      * @param level supplies the feature level that is in force
@@ -48,7 +49,7 @@ final class RelayingTransport implements Transport {
         this.level = level;
         this.silentNodes = silentNodes;
         this.callers = callers;
-        this.relay = new Relay(self, direct::send, callers.lost());
+        this.relay = new Relay(self, direct::send, callers);
     }
 
     @Override
@@ -86,13 +87,39 @@ final class RelayingTransport implements Transport {
     private synchronized @Nullable Envelope read(Envelope envelope) {
         Envelope forRole = relay.receive(envelope);
         paths = relay.paths();
+        for (Envelope next = returning.poll(); next != null; next = returning.poll()) {
+            direct.send(next);
+        }
         return forRole;
+    }
+
+    /** Takes a message that the direct transport has certainly not sent. */
+    void undelivered(Envelope envelope) {
+        Envelope returned = Paths.returned(envelope);
+        if (returned != null) {
+            returning.add(returned);
+        } else {
+            callers.undelivered().accept(Paths.original(envelope));
+        }
+    }
+
+    /** Returns the same admission, whose refusals also hold for relayed messages. */
+    RpcServer.Admission following(RpcServer.Admission admission) {
+        return (node, runs) -> {
+            boolean isAdmitted = admission.admit(node, runs);
+            greeted(node, isAdmitted);
+            return isAdmitted;
+        };
+    }
+
+    private synchronized void greeted(NodeId node, boolean isAdmitted) {
+        relay.greeted(node, isAdmitted);
     }
 
     /** Tells the routers that the direct link to a node has failed, unless they do not use it. */
     void linkLost(NodeId node) {
         if (!paths.isRelayed(node)) {
-            callers.lost().accept(node);
+            callers.lost().accept(node, 0);
         }
     }
 

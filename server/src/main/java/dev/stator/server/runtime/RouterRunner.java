@@ -234,6 +234,11 @@ public final class RouterRunner {
         execute(() -> contained(() -> router.disconnected(node, clock.getAsLong())));
     }
 
+    /** See {@link Router#giveUp}; from any thread. */
+    public void giveUp(NodeId node, long ageNanos) {
+        execute(() -> contained(() -> router.giveUp(node, ageNanos, clock.getAsLong())));
+    }
+
     /** The cluster has these nodes from now on; from any thread. */
     public void know(List<ClusterNode> nodes) {
         execute(() -> contained(() -> router.onNodes(nodes)));

@@ -13,6 +13,7 @@ import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.LinearizabilityChecker;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -290,6 +291,12 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void routerReceived(Envelope envelope) {
         policies.routerReceived(envelope);
+        grayFailure.ifPresent(it -> it.routerReceived(envelope));
+    }
+
+    @Override
+    public void routed(Envelope envelope, NodeId next) {
+        grayFailure.ifPresent(it -> it.routed(envelope, next));
     }
 
     @Override

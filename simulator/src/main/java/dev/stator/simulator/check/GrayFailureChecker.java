@@ -1,11 +1,9 @@
 package dev.stator.simulator.check;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -28,13 +26,15 @@ import java.util.TreeMap;
  *   <li>From then on, no request fails at a router of a healthy zone.
  *   <li>A leader that keeps its quorum loses its leadership only by handing it over, and does not
  *       hand it to a zone that has no quorum.
+ *   <li>A zone whose links all flicker gives up the leaderships that it had.
  *   <li>No group changes its leader again and again.
  * </ul>
  *
  * <p>The manual allows three exceptions. A write that is sent over a flickering link may have an
  * unknown outcome. A leader outbids a rival of its own election, and the outcome of its pending
  * writes is then unknown. Below the feature level of relays, a write over any broken link may be
- * lost, and a single broken link may fail any request.
+ * lost, and a single broken link may fail any request. Each write with an unknown outcome excuses
+ * one request that was pending at its router.
  */
 public final class GrayFailureChecker {
 
@@ -50,6 +50,12 @@ public final class GrayFailureChecker {
     /** Enough for a failover, a return to the preferred leader, and two drains. */
     private static final int CHANGES_MAX = 4;
 
+    /** A cut or a pause between cuts of this length holds a heartbeat and its answer. */
+    private static final long NOTICED_TURN_MILLIS_MIN = 300;
+
+    /** Two cuts with their pauses fit into the 10 s in which a link counts as flickering. */
+    private static final long NOTICED_PERIOD_MILLIS_MAX = 4_000;
+
     /** Fewer members in the healthy zones belong to a group that is being created or dropped. */
     private static final int QUORUM = 2;
 
@@ -59,12 +65,7 @@ public final class GrayFailureChecker {
     private final long beganNanos;
     private final boolean hasRelays;
     private final Map<GroupId, Group> groups = new TreeMap<>();
-
-    /** When each router last sent a write over a failing link. Never iterated. */
-    private final Map<NodeId, Long> riskedNanos = new HashMap<>();
-
-    /** When a leader last began to outbid a rival. */
-    private long outbidNanos;
+    private final OpenWrites writes = new OpenWrites();
 
     /** What is known of the leaders of one group. */
     private static final class Group {
@@ -74,6 +75,9 @@ public final class GrayFailureChecker {
 
         /** The highest ballot that was prepared in an election that the group needed. */
         private Ballot rival = Ballot.NONE;
+
+        /** When its leader last began to outbid a rival. */
+        private long outbidNanos;
 
         private Ballot handedOver = Ballot.NONE;
 
@@ -132,9 +136,30 @@ public final class GrayFailureChecker {
                 violated(
                         "every partition is to be served within 4 s, but group %s has had no leader that serves for longer"
                                 .formatted(id));
+            } else if (staysInFlickeringZone(group)) {
+                violated(
+                        "a zone whose links flicker is to give up its leaderships, but %s still leads group %s"
+                                .formatted(cluster.node(group.served.owner()).name(), id));
             }
         });
         cluster.simulation().after(LOOK_NANOS, this::look);
+    }
+
+    /** A later leadership is exempt, since a leader tries a transfer only once in 30 s. */
+    private boolean staysInFlickeringZone(Group group) {
+        return !failure.isOfOneLink()
+                && failure.flicker().filter(this::isNoticed).isPresent()
+                && group.electedNanos == beganNanos
+                && !group.handedOver.equals(group.served)
+                && failure.isSick(cluster.node(group.served.owner()));
+    }
+
+    /** Returns whether the zone has seen two cuts end, and has had the time to act on them. */
+    private boolean isNoticed(GrayFailure.Flicker flicker) {
+        long periodMillis = flicker.cutMillis() + flicker.wholeMillis();
+        return Math.min(flicker.cutMillis(), flicker.wholeMillis()) >= NOTICED_TURN_MILLIS_MIN
+                && periodMillis <= NOTICED_PERIOD_MILLIS_MAX
+                && nowNanos() - beganNanos > 2 * periodMillis * 1_000_000 + FAILOVER_NANOS;
     }
 
     private static boolean isMember(SimulatedNode node, ReplicaStatus replica) {
@@ -184,7 +209,7 @@ public final class GrayFailureChecker {
     private void prepared(Group group, Ballot ballot) {
         boolean isNeeded = !isToStay(group) || nowNanos() - group.electedNanos < RIVAL_NANOS;
         if (outbids(group, ballot)) {
-            outbidNanos = nowNanos();
+            group.outbidNanos = nowNanos();
         } else if (isNeeded && ballot.isAbove(group.rival)) {
             group.rival = ballot;
         }
@@ -223,10 +248,20 @@ public final class GrayFailureChecker {
         } else if (envelope.message()
                 instanceof Message.Replication(GroupId id, GroupMessage.Prepare prepare)) {
             prepared(group(id), prepare.ballot());
-        } else if (isNeverRepeated(envelope.message())
-                && failure.separates(from, cluster.node(envelope.to().node()))) {
-            riskedNanos.put(from.id(), nowNanos());
         }
+    }
+
+    /** A message leaves for this node, which is its receiver or a relay. */
+    void routed(Envelope envelope, NodeId next) {
+        SimulatedNode via = cluster.node(next);
+        boolean isRisked =
+                failure.separates(cluster.node(envelope.from().node()), via)
+                        || failure.separates(via, cluster.node(envelope.to().node()));
+        writes.routed(envelope, isRisked, nowNanos());
+    }
+
+    void routerReceived(Envelope envelope) {
+        writes.routerReceived(envelope);
     }
 
     private void handedOver(Group group, GroupMessage.HandedOver handed) {
@@ -251,14 +286,6 @@ public final class GrayFailureChecker {
                 && failure.flicker().map(it -> it.cutMillis() >= leaseMillis).orElse(true);
     }
 
-    private static boolean isNeverRepeated(Message message) {
-        return message instanceof AdminMessage.AdminCall
-                || (message instanceof Message.PartitionCall call
-                        && (call.request() instanceof PartitionRequest.Write
-                                || call.request() instanceof PartitionRequest.WriteBatch
-                                || call.request() instanceof PartitionRequest.Prepare));
-    }
-
     /** A request that a router got at this time has failed for want of service. */
     void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
         if (!lasts()
@@ -278,12 +305,15 @@ public final class GrayFailureChecker {
     }
 
     private boolean isAllowed(SimulatedNode router, long calledNanos, ApiError error) {
-        boolean mayBeLost =
-                (failure.flicker().isPresent() || !hasRelays)
-                        && riskedNanos.getOrDefault(router.id(), 0L) >= calledNanos;
-        boolean isUnknown = error instanceof ApiError.InternalServerError;
-        return (isUnknown && (mayBeLost || outbidNanos >= calledNanos))
-                || (failure.isOfOneLink() && !hasRelays);
+        return (failure.isOfOneLink() && !hasRelays)
+                || (error instanceof ApiError.InternalServerError
+                        && writes.take(router.id(), write -> excuses(write, calledNanos)));
+    }
+
+    private boolean excuses(OpenWrites.Write write, long calledNanos) {
+        boolean mayBeLost = write.isRisked() && (failure.flicker().isPresent() || !hasRelays);
+        return write.sentNanos() >= calledNanos
+                && (mayBeLost || group(write.group()).outbidNanos >= calledNanos);
     }
 
     private void violated(String what) {

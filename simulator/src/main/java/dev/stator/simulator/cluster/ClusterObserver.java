@@ -5,6 +5,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import java.util.List;
 
 /** Is told what happens inside the cluster, where no client can see it. Must not interfere. */
@@ -23,6 +24,9 @@ public interface ClusterObserver {
 
     /** Any role of a node gives its transport a message. */
     default void sent(Envelope envelope) {}
+
+    /** The transport sends that message to this node, which is its receiver or a relay. */
+    default void routed(Envelope envelope, NodeId next) {}
 
     /** A router takes a message in. */
     default void routerReceived(Envelope envelope) {}

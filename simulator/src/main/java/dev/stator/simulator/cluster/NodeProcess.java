@@ -8,6 +8,7 @@ import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.operations.context.Peers;
+import dev.stator.core.relay.Relay;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
@@ -154,8 +155,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                         this,
                         node.cluster().network()::send,
                         () -> node.cluster().versions().inForceAt(node),
-                        router::undelivered,
-                        router::disconnected);
+                        new Relay.Callers(router::undelivered, router::giveUp));
         this.canary =
                 node.cluster()
                         .prober()
@@ -473,6 +473,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         try {
             UUID uuid = new UUID(peer.high(), peer.low());
             boolean known = files.peerRuns().admit(Map.of(uuid, runs)) || node.bug().admitsAnyRun();
+            relay.greeted(peer, known);
             if (known) {
                 admitted.add(runs);
                 node.heardOf(peer, runs);

@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.relay.Paths;
 import dev.stator.core.relay.Relay;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.RelayMessage;
@@ -22,24 +23,20 @@ final class RelayProcess {
 
     private final ArchiveHost host;
     private final IntSupplier level;
-    private final Consumer<Envelope> undelivered;
+    private final Consumer<Envelope> send;
+    private final Relay.Callers callers;
     private final Relay relay;
 
     /**
      * @param level supplies the feature level that is in force
-     * @param undelivered takes a router's message that has not left
-     * @param lost takes a node that will not answer the router
      */
     RelayProcess(
-            ArchiveHost host,
-            Consumer<Envelope> send,
-            IntSupplier level,
-            Consumer<Envelope> undelivered,
-            Consumer<NodeId> lost) {
+            ArchiveHost host, Consumer<Envelope> send, IntSupplier level, Relay.Callers callers) {
         this.host = host;
         this.level = level;
-        this.undelivered = undelivered;
-        this.relay = new Relay(host.id(), send, lost);
+        this.send = send;
+        this.callers = callers;
+        this.relay = new Relay(host.id(), send, callers);
     }
 
     void start() {
@@ -55,7 +52,7 @@ final class RelayProcess {
     @Nullable Envelope route(Envelope envelope) {
         Paths paths = relay.paths();
         if (paths.refuses(envelope)) {
-            host.after(REFUSAL_NANOS, () -> undelivered.accept(envelope));
+            host.after(REFUSAL_NANOS, () -> callers.undelivered().accept(envelope));
             return null;
         }
         return paths.route(envelope);
@@ -71,6 +68,26 @@ final class RelayProcess {
             host.simulation().happened(RareEvent.MESSAGE_RELAYED);
         }
         return forRole;
+    }
+
+    /** Returns whether the sender acts on the news that this message has not arrived. */
+    static boolean wantsLoss(Envelope envelope) {
+        return envelope.from().role() == Address.Role.ROUTER
+                || envelope.message() instanceof RelayMessage.RelayedFrom;
+    }
+
+    /** Takes a message of this node that has certainly not arrived. */
+    void undelivered(Envelope envelope) {
+        Envelope returned = Paths.returned(envelope);
+        if (returned != null) {
+            send.accept(returned);
+        } else {
+            callers.undelivered().accept(envelope);
+        }
+    }
+
+    void greeted(NodeId node, boolean isAdmitted) {
+        relay.greeted(node, isAdmitted);
     }
 
     boolean isRelayed(NodeId node) {

@@ -179,8 +179,8 @@ final class RouterProcess {
         router.flush();
     }
 
-    void disconnected(NodeId node) {
-        router.disconnected(node, process.clockNanos());
+    void giveUp(NodeId node, long ageNanos) {
+        router.giveUp(node, ageNanos, process.clockNanos());
         router.flush();
     }
 

@@ -572,7 +572,11 @@ public final class SimulatedCluster {
 
         @Override
         public @Nullable Envelope route(Envelope envelope) {
-            return node(envelope.from().node()).route(envelope);
+            Envelope routed = node(envelope.from().node()).route(envelope);
+            if (routed != null) {
+                observer.routed(envelope, routed.to().node());
+            }
+            return routed;
         }
 
         @Override
@@ -613,7 +617,7 @@ public final class SimulatedCluster {
             watch.delivered(node(envelope.from().node()), envelope.message());
         }
         if (!delivered
-                && envelope.from().role() == Address.Role.ROUTER
+                && RelayProcess.wantsLoss(envelope)
                 && (node(envelope.to().node()).isDownFor(CONNECTION_GONE_NANOS)
                         || random.nextDouble() < REFUSAL_NOTICED_RATE)) {
             SimulatedNode calling = node(envelope.from().node());

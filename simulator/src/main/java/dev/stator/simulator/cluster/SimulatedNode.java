@@ -762,14 +762,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     void undelivered(Envelope envelope) {
         if (process != null) {
             NodeProcess current = process;
-            current.run(() -> current.router().undelivered(envelope));
+            current.run(() -> current.relay().undelivered(envelope));
         }
     }
 
     void disconnected(NodeId node) {
         if (process != null && !process.relay().isRelayed(node)) {
             NodeProcess current = process;
-            current.run(() -> current.router().disconnected(node));
+            current.run(() -> current.router().giveUp(node, 0));
         }
     }
 }
