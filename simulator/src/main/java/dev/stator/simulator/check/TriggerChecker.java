@@ -8,6 +8,7 @@ import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.triggers.Mapping;
 import dev.stator.core.triggers.MappingProgress;
+import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.TableId;
 import dev.stator.simulator.engine.Simulation;
@@ -47,6 +48,7 @@ public final class TriggerChecker {
     private final Violations violations;
     private final Set<Long> tables = new HashSet<>();
     private final Map<ByteBuffer, List<Change>> items = new HashMap<>();
+    private final Map<ByteBuffer, Item> latest = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
 
@@ -146,13 +148,14 @@ public final class TriggerChecker {
         if (!tables.contains(key.getLong(0))) {
             return;
         }
-        long after =
+        Item item =
                 write instanceof StoreWrite.Put(var _, StoreValue value)
-                        ? ItemForm.writeId(StoredItem.parse(value).item())
-                        : 0;
+                        ? StoredItem.parse(value).item()
+                        : Item.EMPTY;
+        long after = item.equals(Item.EMPTY) ? 0 : ItemForm.writeId(item);
         List<Change> known = items.computeIfAbsent(key, _ -> new ArrayList<>());
         long before = known.isEmpty() ? 0 : known.getLast().after();
-        if (before != after) {
+        if (!item.equals(Objects.requireNonNullElse(latest.put(key, item), Item.EMPTY))) {
             known.add(new Change(changes.size(), key, before, after));
             changes.add(known.getLast());
         }
