@@ -30,6 +30,7 @@ import dev.stator.simulator.workload.Workload;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** The end of a history, once its clients have stopped. */
 final class ChecksAtRest {
@@ -206,15 +207,32 @@ final class ChecksAtRest {
                 && ReplicasEqualChecker.lagging(cluster, groups()).isEmpty();
     }
 
-    /** Replicas move at a bounded rate, so the time begins anew while members change. */
+    /** Replicas move and catch up at a bounded rate, so the time begins anew while they do. */
     private void awaitBesideMoves(BooleanSupplier condition, long nanosMax) {
         for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
             long before = configurationLsns();
+            long behind = entriesBehind();
             simulation.runUntil(condition, nanosMax);
-            if (simulation.stopped() || condition.getAsBoolean() || configurationLsns() == before) {
+            if (simulation.stopped()
+                    || condition.getAsBoolean()
+                    || (configurationLsns() == before && entriesBehind() >= behind)) {
                 return;
             }
         }
+    }
+
+    /** Returns the sum of the groups' distances between their first and their last replica. */
+    private long entriesBehind() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .collect(
+                        Collectors.groupingBy(
+                                ReplicaStatus::group,
+                                Collectors.summarizingLong(ReplicaStatus::committedLsn)))
+                .values()
+                .stream()
+                .mapToLong(lsns -> lsns.getMax() - lsns.getMin())
+                .sum();
     }
 
     private long configurationLsns() {
