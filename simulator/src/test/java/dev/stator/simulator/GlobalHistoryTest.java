@@ -36,7 +36,7 @@ class GlobalHistoryTest {
         RunOptions options = SHORT.withIncident(incident);
         boolean hasHappened = false;
         for (int round = 0; round < SEEDS_MAX && !hasHappened; round++) {
-            long seed = incident.ordinal() + round;
+            long seed = List.of(Incident.values()).indexOf(incident) + (long) round;
             Verdict verdict = SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
             assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
             assertThat(verdict.extent().events().holes())

@@ -6,6 +6,7 @@ import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.recovery.Incident;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -38,7 +39,7 @@ class RecoveryHistoryTest {
     @ParameterizedTest
     @EnumSource(Incident.class)
     void everyClaimHolds(Incident incident) {
-        long first = (long) incident.ordinal() * SEEDS_OF_EACH_INCIDENT;
+        long first = (long) List.of(Incident.values()).indexOf(incident) * SEEDS_OF_EACH_INCIDENT;
         passes(first, beginningWith(incident));
         for (int round = 1; round < SEEDS_OF_EACH_INCIDENT; round++) {
             passes(first + round, beginningWith(incident).withStrikesMax(1));

@@ -31,8 +31,8 @@ public record RegionPlan(
             FaultPlan faults,
             int homeLevel,
             boolean hasVectors) {
-        Incident incident =
-                given.orElse(Incident.values()[random.nextInt(Incident.values().length)]);
+        List<Incident> all = List.of(Incident.values());
+        Incident incident = given.orElse(all.get(random.nextInt(all.size())));
         int regions = 2 + random.nextInt(2);
         int homePlace = random.nextInt(regions);
         boolean isFirst = random.nextBoolean() || homeLevel < incident.level;
