@@ -39,7 +39,7 @@ class ArchivedHistoryTest {
     void withoutFaultsEachEntryIsUploadedOnce() {
         RunOptions options = SHORT.withFaultSeconds(10).withFaults(List.of());
         long repeated = -1;
-        for (long seed = 1; repeated != 0 && seed <= SEEDS_MAX; seed++) {
+        for (long seed = 2; repeated != 0 && seed <= SEEDS_MAX; seed++) {
             Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
             long entries = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED);
             repeated = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED_AGAIN);

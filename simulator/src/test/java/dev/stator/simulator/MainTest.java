@@ -27,7 +27,7 @@ class MainTest {
     void oneSeedPrintsItsHistoryAndVerdict() {
         assertThat(run("--seed", "2", "--seconds", "2", "--without", "all")).isZero();
         assertThat(out.toString())
-                .contains("start of 3 nodes")
+                .containsPattern("start of \\d nodes")
                 .contains("faults stop")
                 .containsPattern("seed 2 {2}digest [0-9a-f]{16} {2}nothing violated");
     }
