@@ -179,7 +179,8 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--strikes",
             paramLabel = "N",
-            description = "Faults at most; as many as come by default.")
+            description =
+                    "Faults at most, apart from those of formation and gray-failure; as many as come by default.")
     private long strikes = RunOptions.ALL_STRIKES;
 
     @Option(

@@ -10,6 +10,7 @@ import dev.stator.simulator.check.Guarantees;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.cluster.Versions;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.GrayFailure;
@@ -108,6 +109,8 @@ final class Mixture {
                                         has(Feature.ROLLBACK),
                                         checkers.violations()));
         upgrade.ifPresent(_ -> checkers.levels().watchUpgrade(cluster, firstLevel));
+        checkers.follow(batch ->
+                batch.child().ifPresent(_ -> simulation.happened(RareEvent.SPLIT_APPLIED)));
         this.workload = new Workload(cluster, checkers);
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
         this.large =
@@ -263,6 +266,7 @@ final class Mixture {
         if (options.faults().contains(Fault.DAMAGE)) {
             large.ifPresent(LargeCluster::loseNode);
         }
+        regions.ifPresent(GlobalHistory::faultsBeginAtHome);
         nemesis.start(bulkGroups());
         policies.ifPresent(_ -> nemesis.aimAtMetadata());
         if (damagesChangeLogs()) {

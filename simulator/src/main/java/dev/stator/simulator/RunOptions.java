@@ -104,6 +104,9 @@ public record RunOptions(
         incident(Incident.class).ifPresent(_ -> needed.add(Feature.RECOVERY));
         incident(GlobalHistory.Incident.class).ifPresent(_ -> needed.add(Feature.REGIONS));
         FeatureFlags all = flags.with(needed);
+        if (!all.on().contains(Feature.GRAY_FAILURE) && !faults.contains(Fault.PARTITION)) {
+            all = all.without(List.of(Feature.GRAY_FAILURE));
+        }
         if (size.isPresent()) {
             if (!OF_LARGE.containsAll(all.on())) {
                 throw new IllegalArgumentException(

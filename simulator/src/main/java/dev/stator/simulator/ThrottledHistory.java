@@ -97,6 +97,7 @@ final class ThrottledHistory {
     /** Lets the clients of a global table go on, and change its limits. */
     void relax() {
         phase++;
+        checker.expectOffFrom(Long.MAX_VALUE);
         repeat(
                 phase,
                 ThrottlingMode.PROVISIONED,

@@ -3,9 +3,11 @@ package dev.stator.simulator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.simulator.feature.Feature;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +32,14 @@ class MainTest {
                 .containsPattern("start of \\d nodes")
                 .contains("faults stop")
                 .containsPattern("seed 2 {2}digest [0-9a-f]{16} {2}nothing violated");
+    }
+
+    @Test
+    void withoutCutsNoSeedDrawsAGrayFailure() {
+        RunOptions calm = RunOptions.DEFAULT.withFaults(List.of());
+        for (long seed = 1; seed <= 50; seed++) {
+            assertThat(calm.featuresOf(seed)).doesNotContain(Feature.GRAY_FAILURE);
+        }
     }
 
     @Test

@@ -133,6 +133,7 @@ public enum RareEvent {
     BACKLOG_READ("a leader reads from files what a member or an index lacks"),
 
     // Splits
+    SPLIT_APPLIED("a replica applies a split, in the cluster that has the features"),
     SPLIT_MADE("a partition is split"),
     SPLIT_DECLINED("a partition declines to split"),
     SPLIT_STRUCK("a fault comes while a split is under way"),

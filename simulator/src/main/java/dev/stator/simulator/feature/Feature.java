@@ -20,7 +20,7 @@ public enum Feature {
     VECTORS(4, RareEvent.VECTORS_SEARCHED),
     THROTTLING(3, RareEvent.REQUEST_THROTTLED),
     SCRUB(3, RareEvent.SCRUB_READ_RANGE),
-    SPLITS(3, RareEvent.SPLIT_MADE),
+    SPLITS(3, RareEvent.SPLIT_APPLIED),
 
     /** More nodes than a group has members, and an operator who adds, drains and removes them. */
     MEMBERS(3, RareEvent.MEMBER_REMOVED),

@@ -228,8 +228,13 @@ final class Clients {
                     ended.run();
                 },
                 error -> {
-                    if (isThrottled(region, error)
-                            || error instanceof ApiError.ConditionalCheckFailed
+                    if (isThrottled(region, error)) {
+                        region.checkers()
+                                .throttling()
+                                .throttled(
+                                        request.operation() + " of the global table", calledNanos);
+                        sent.forEach(region.replica::refused);
+                    } else if (error instanceof ApiError.ConditionalCheckFailed
                             || error instanceof ApiError.TransactionCanceled) {
                         sent.forEach(region.replica::refused);
                     } else if (hadTable && region.keepsTable()) {

@@ -122,6 +122,7 @@ public final class GlobalHistory {
     private final Operator operator;
     private long served;
     private boolean mayStrikeHome;
+    private boolean isHomeStruck;
     private boolean isHomeCalm;
     private boolean isAtRest;
 
@@ -178,6 +179,10 @@ public final class GlobalHistory {
         simulation.runUntil(() -> mayStrikeHome, STEPS_NANOS_MAX);
     }
 
+    public void faultsBeginAtHome() {
+        isHomeStruck = true;
+    }
+
     /** Runs the simulation until the last step has ended. The home region must be calm. */
     public void runToItsEnd() {
         isHomeCalm = true;
@@ -223,7 +228,7 @@ public final class GlobalHistory {
         simulation.note("start of %d regions, for %s".formatted(regions.size(), incident));
         remotes.forEach(RemoteRegion::start);
         if (drawn.homeLevel() < FeatureLevel.GLOBAL_TABLES) {
-            mayStrikeHome = true;
+            awaitFaultsAtHome();
             awaitLevel(FeatureLevel.GLOBAL_TABLES);
         }
         Clients clients = new Clients(script, createTable().key(), hasVectors);
@@ -233,11 +238,13 @@ public final class GlobalHistory {
         script.pass(2 * Script.SECOND);
 
         boolean waitsWithLast = incident == Incident.LATE_REPLICA && regions.size() > 2;
-        mayStrikeHome |= drawn.strikesHomeFirst();
+        if (drawn.strikesHomeFirst()) {
+            awaitFaultsAtHome();
+        }
         underFaults(() ->
                 regions.subList(1, regions.size() - (waitsWithLast ? 1 : 0))
                         .forEach(operator::add));
-        mayStrikeHome = true;
+        awaitFaultsAtHome();
         awaitLevel(incident.level);
         underFaults(() -> runIncident(new Failbacks(script, link, tap, clients, regions)));
 
@@ -275,6 +282,12 @@ public final class GlobalHistory {
         script.pass(0);
         remotes.forEach(region -> region.cluster().nodes().forEach(SimulatedNode::destroy));
         isAtRest = true;
+    }
+
+    /** A gray failure may come first, which no other fault must meet. */
+    private void awaitFaultsAtHome() {
+        mayStrikeHome = true;
+        script.until("the faults of the home region begin", () -> isHomeStruck);
     }
 
     private void awaitLevel(int level) {

@@ -64,7 +64,7 @@ class FeaturesTest {
     @Test
     void twoFeaturesMeetOnlyIfBothWorkWhileFaultsStrike() {
         EventCounts events = new EventCounts();
-        events.happened(RareEvent.SPLIT_MADE);
+        events.happened(RareEvent.SPLIT_APPLIED);
         EventCounts before = new EventCounts();
         before.add(events);
         events.happened(RareEvent.FUNCTION_CALLED);
