@@ -439,7 +439,7 @@ final class HistoryChecker implements ClusterWatch {
                 operation);
         int lsn = verdict.basis.lsn();
         require(
-                lsn <= operation.committedLsn && log.get(lsn).table() == verdict.basis.table(),
+                lsn <= operation.committedLsn && log.get(lsn).table().equals(verdict.basis.table()),
                 "an answer leaves when the entry on which it rests is committed",
                 operation,
                 lsn);
