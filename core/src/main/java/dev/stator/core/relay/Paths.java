@@ -9,6 +9,9 @@ import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.RelayMessage;
 import dev.stator.model.Bytes;
 import dev.stator.replication.NodeId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +29,8 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
     public static final Paths DIRECT = new Paths(Map.of(), Set.of(), FeatureLevel.FIRST);
 
     public Paths {
-        relays = Map.copyOf(relays);
-        unreachable = Set.copyOf(unreachable);
+        relays = Collections.unmodifiableMap(new LinkedHashMap<>(relays));
+        unreachable = Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
     }
 
     public boolean hasRelays() {

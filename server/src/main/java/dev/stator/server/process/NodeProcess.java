@@ -264,15 +264,10 @@ final class NodeProcess implements RunningServer {
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
         ClusterNode place = entry.config().entryOf(self).inRack(config.self().rack());
         if (settings.get(Setting.CANARIES)) {
-            canaries =
-                    Optional.of(
-                            new Canaries(
-                                    new Canaries.Host(
-                                            place,
-                                            transport,
-                                            levels::inForce,
-                                            controlPlane,
-                                            watch.measures())));
+            var host =
+                    new Canaries.Host(
+                            place, transport, levels::inForce, controlPlane, watch.measures());
+            canaries = Optional.of(new Canaries(host));
         }
         nodes.follow(present -> know(present, self, entry));
         rpc.hasShards(shards);

@@ -156,21 +156,17 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                         node.cluster().network()::send,
                         () -> node.cluster().versions().inForceAt(node),
                         new Relay.Callers(router::undelivered, router::giveUp));
-        this.canary =
-                node.cluster()
-                        .prober()
-                        .map(prober ->
-                                new CanaryProcess(
-                                        this,
-                                        node.place(),
-                                        node.starts(),
-                                        node.cluster().network()::send,
-                                        prober));
+        this.canary = node.cluster().prober().map(this::newCanary);
         this.triggers = newTriggers();
         triggers.stream()
                 .map(TriggerProcess::peers)
                 .filter(link -> !link.equals(Peers.NONE))
                 .forEach(router::use);
+    }
+
+    private CanaryProcess newCanary(CanaryProcess.Prober prober) {
+        return new CanaryProcess(
+                this, node.place(), node.starts(), node.cluster().network()::send, prober);
     }
 
     private List<TriggerProcess> newTriggers() {
