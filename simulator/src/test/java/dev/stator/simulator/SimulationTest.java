@@ -146,7 +146,7 @@ class SimulationTest {
                                 .withIncident(GlobalHistory.Incident.AWAY));
         assertThat(verdict.extent().met()).hasSizeGreaterThan(5);
         assertThat(verdict.extent().events().holes())
-                .doesNotContain(RareEvent.GLOBAL_TABLE_RESTORED);
+                .doesNotContain(RareEvent.GLOBAL_TABLE_TRIGGERED, RareEvent.GLOBAL_TABLE_RESTORED);
     }
 
     @Test

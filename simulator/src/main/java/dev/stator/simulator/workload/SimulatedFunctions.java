@@ -1,5 +1,6 @@
 package dev.stator.simulator.workload;
 
+import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.RequestPort;
 import dev.stator.core.operations.ApiRequest;
@@ -50,6 +51,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     private static final Latency CALM_CALL = Latency.micros(200, 5_000);
     private static final int PADDING_BYTES_MAX = 1_500;
     private static final int ROUTERS_MIN = 3;
+    private static final String HEARTBEATS = "process/";
     private static final long OUTAGE_NANOS_MAX = 8_000_000_000L;
 
     /** One call in so many of those that go wrong begins an outage of its function. */
@@ -130,6 +132,9 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         private final boolean isCutOff;
         private final TriggerConsumer consumer;
 
+        /** A run takes a new key if its first heartbeat gets no answer, and leaves the old one. */
+        private String heartbeatKey = "";
+
         Run(TriggerProcess process, String id) {
             this.process = process;
             this.id = id;
@@ -154,19 +159,26 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                 ApiRequest request,
                 Consumer<ApiResponse> answered,
                 Consumer<ApiError> failed) {
-            if (request instanceof DeleteItemRequest delete) {
-                List<String> key =
-                        List.of(ConsumerTable.ItemKey.of(delete.key()).sort().split("/"));
-                boolean isExpiry = delete.condition().expression().isPresent();
-                if (key.getFirst().equals("process") && isExpiry) {
-                    simulation.happened(RareEvent.CONSUMER_EXPIRED);
-                    boolean isCalm = simulation.nowNanos() - DOUBT_NANOS > calmSinceNanos;
-                    checker.expires(
-                            key.get(1),
-                            !isCalm || running().noneMatch(run -> run.id.equals(key.get(1))));
+            if (request instanceof UpdateItemRequest update) {
+                String key = ConsumerTable.ItemKey.of(update.key()).sort();
+                heartbeatKey = key.startsWith(HEARTBEATS) ? key : heartbeatKey;
+            } else if (request instanceof DeleteItemRequest delete) {
+                String key = ConsumerTable.ItemKey.of(delete.key()).sort();
+                if (key.startsWith(HEARTBEATS) && delete.condition().expression().isPresent()) {
+                    expires(key);
+                } else if (key.equals(heartbeatKey)) {
+                    heartbeatKey = "";
                 }
             }
             process.run(accountId, request, answered, failed);
+        }
+
+        private void expires(String key) {
+            simulation.happened(RareEvent.CONSUMER_EXPIRED);
+            boolean isCalm = simulation.nowNanos() - DOUBT_NANOS > calmSinceNanos;
+            checker.expires(
+                    key.substring(HEARTBEATS.length(), key.lastIndexOf('/')),
+                    !isCalm || running().noneMatch(run -> run.heartbeatKey.equals(key)));
         }
 
         @Override

@@ -86,7 +86,7 @@ public final class TriggerClient {
         if (workload.globalTable().isPresent()) {
             owners.add(new Owner(workload.globalTable().get()));
             owners.getLast().mapFromItsStart();
-        } else if (phase == Phase.CHANGING) {
+        } else if (phase != Phase.DELETING) {
             simulation.after(LOOK_NANOS, this::awaitGlobalTable);
         }
     }
