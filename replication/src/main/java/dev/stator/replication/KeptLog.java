@@ -3,9 +3,9 @@ package dev.stator.replication;
 /**
  * What a leader's log holds that cannot be cut for now, however large it is.
  *
- * @param bytes all of it
- * @param forSnapshotBytes as much of it as is kept for members that get snapshots; the rest is in
- *     no store but the leader's
+ * @param bytes what writers are slowed for: it is in no store but the leader's, or a member with a
+ *     steady link catches up
+ * @param forSnapshotBytes what is kept for members that get snapshots, whatever their links
  */
 public record KeptLog(long bytes, long forSnapshotBytes) {
     public static final KeptLog NONE = new KeptLog(0, 0);

@@ -637,7 +637,8 @@ final class Leadership {
      */
     boolean stalled(long nowNanos) {
         return acceptor.committedLsn() < persistedToLsn // The time counts from the flush.
-                && nowNanos - progressAtNanos >= leases.timing().stallNanos();
+                && nowNanos - progressAtNanos >= leases.timing().stallNanos()
+                && !MemberChange.isLastWithItems(configuration(), followers);
     }
 
     /**

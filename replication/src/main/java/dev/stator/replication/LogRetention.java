@@ -37,6 +37,9 @@ final class LogRetention {
     /** Nobody else is there who has items: log replicas commit, and nobody may cut. */
     private boolean storesAlone;
 
+    /** Whether a snapshot is under way to a follower for which no writer is slowed. */
+    private boolean sendsSpared;
+
     private long updatedAtNanos;
 
     /** What the log may grow by; below zero after a large entry. */
@@ -87,7 +90,8 @@ final class LogRetention {
 
     KeptLog keptLog() {
         long bytes = keptBytes();
-        return bytes == 0 ? KeptLog.NONE : new KeptLog(bytes, somebodyCatchesUp ? bytes : 0);
+        long forSnapshots = somebodyCatchesUp || sendsSpared ? acceptor.log().sizeBytes() : 0;
+        return bytes + forSnapshots == 0 ? KeptLog.NONE : new KeptLog(bytes, forSnapshots);
     }
 
     private long keptBytes() {
@@ -113,6 +117,7 @@ final class LogRetention {
         long wanted = Math.min(flushedByTwo(), acceptor.committedLsn());
         long safe = wanted;
         somebodyCatchesUp = false;
+        sendsSpared = false;
         storesAlone = !followers.isEmpty();
         for (Progress follower : followers) {
             storesAlone &= !follower.flushes() || !leases.hears(follower.node, nowNanos);
@@ -123,6 +128,7 @@ final class LogRetention {
                             && leases.canSpare(
                                     follower.node, acceptor.log().configuration(), nowNanos);
             somebodyCatchesUp |= catchesUp && !isSpared;
+            sendsSpared |= isSpared && follower.snapshotUnderWay;
             boolean fits = hasRoom && acceptor.log().sizeBytes() < limits.catchUpBytes();
             boolean holdsLog = catchesUp && (!isSpared || fits || follower.snapshotUnderWay);
             if (holdsLog || !leavesBehind) {

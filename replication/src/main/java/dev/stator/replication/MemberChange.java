@@ -95,6 +95,14 @@ final class MemberChange {
         return false;
     }
 
+    /** Whether the leader has left the members, and all that may follow it await its snapshot. */
+    static boolean isLastWithItems(Configuration present, Map<NodeId, Progress> followers) {
+        return present.all().stream()
+                .filter(member -> member.role() == Member.Role.STORAGE)
+                .map(member -> followers.get(member.node()))
+                .allMatch(follower -> follower != null && !follower.livesOnLog());
+    }
+
     /**
      * The payload of a joint configuration that takes the vote from a silent member which keeps a
      * new one from being admitted; else null. Two voters stay at least, all of which answer.

@@ -194,6 +194,8 @@ class LogRetentionTest extends OneMember {
 
         assertThat(written).isEqualTo(CATCH_UP / RETAINED / (link.equals("steady") ? 2 : 1));
         assertThat(member.group.baseLsn()).isEqualTo(snapshot);
+        assertThat(member.group.keptLog().forSnapshotBytes())
+                .isEqualTo(member.group.logSizeBytes());
     }
 
     @Test

@@ -172,6 +172,25 @@ class RoleChangeTest extends OneMember {
         assertThat(member.group.committedLsn()).isEqualTo(3);
     }
 
+    /** Nobody else could give the successor its items, and this leader could not come back. */
+    @Test
+    void aLeaderThatGoesStaysWhileItsOnlySuccessorAwaitsItems() {
+        Ballot ballot = handItemsToC();
+        member.receive(C, flushed(ballot, 3, 2));
+        member.group.onPersisted(member.records, now);
+        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.Accepted(ballot, 4, 3, 0, 1));
+
+        for (long end = now + 2 * TIMING.stallNanos(); now < end; ) {
+            renewedBy(C, 1);
+            member.group.onTick(now, true);
+        }
+        assertThat(member.group.leads()).isTrue();
+
+        member.receive(C, flushed(ballot, 4, 3));
+        assertThat(member.group.committedLsn()).isEqualTo(4);
+    }
+
     @Test
     void aNewLeaderWaitsUntilItsSuccessorHasReportedItems() {
         member = new MemberA(false, 0, List.of(), Limits.DEFAULT);
