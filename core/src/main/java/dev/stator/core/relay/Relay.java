@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * and finds its own relay.
  *
  * <p>A message is sent once, over one path, and passes one relay at most. So it can be lost or
- * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct.
+ * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct, and
+ * nothing relayed is taken.
  *
  * <p>A relayed message is dropped unless its sender and its relay are two other nodes of the
  * cluster, the direct link to the sender is in doubt, and this node has not refused the sender.
@@ -117,6 +118,9 @@ public final class Relay {
             answered(from, null);
             return envelope;
         }
+        if (level < FeatureLevel.RELAYS) {
+            return null; // No time is counted yet, so every link would seem to be in doubt.
+        }
         switch (message) {
             case RelayMessage.Probe() -> answerProbe(from, null);
             case RelayMessage.ProbeAnswer() -> answered(from, null);
@@ -125,13 +129,28 @@ public final class Relay {
             case RelayMessage.NotRelayed(var content) ->
                     takeBack(from, MessageCodec.decode(content.unsafeArray()));
             case RelayMessage.RelayedFrom(NodeId sender, var content) -> {
-                return receiveRelayed(sender, from, MessageCodec.decode(content.unsafeArray()));
+                return receiveRelayed(sender, from, decodeRelayed(sender, self, content));
             }
         }
         return null;
     }
 
+    private static Envelope decodeRelayed(NodeId sender, NodeId receiver, Bytes content) {
+        Envelope envelope = MessageCodec.decode(content.unsafeArray());
+        if (!envelope.from().node().equals(sender) || !envelope.to().node().equals(receiver)) {
+            throw new MalformedEncodingException("a relayed message is of other nodes");
+        }
+        if (!(envelope.message() instanceof RelayMessage.Probe
+                || envelope.message() instanceof RelayMessage.ProbeAnswer
+                || Paths.mayBeRelayed(envelope))) {
+            throw new MalformedEncodingException("a message of this kind is never relayed");
+        }
+        return envelope;
+    }
+
+    /** Bad content closes the sender's connection here, and not the relay's at the receiver. */
     private void passOn(NodeId sender, NodeId receiver, Bytes content) {
+        var _ = decodeRelayed(sender, receiver, content);
         send.accept(
                 areOtherNodes(sender, receiver)
                         ? Paths.between(
@@ -161,9 +180,6 @@ public final class Relay {
     }
 
     private @Nullable Envelope receiveRelayed(NodeId sender, NodeId relay, Envelope envelope) {
-        if (!envelope.from().node().equals(sender) || !envelope.to().node().equals(self)) {
-            throw new MalformedEncodingException("a relayed message is of other nodes");
-        }
         PeerPath path = pathInDoubt(sender, relay);
         if (path == null) {
             return null;
@@ -174,12 +190,10 @@ public final class Relay {
             }
         } else if (envelope.message() instanceof RelayMessage.ProbeAnswer) {
             answered(sender, relay);
-        } else if (Paths.mayBeRelayed(envelope)) {
+        } else {
             path.peerRelays(tick);
             answered(sender, relay); // The sender has tried this relay in both directions.
             return envelope;
-        } else {
-            throw new MalformedEncodingException("a message of this kind is never relayed");
         }
         return null;
     }

@@ -349,6 +349,35 @@ class RelayTest {
                 .isInstanceOf(MalformedEncodingException.class);
     }
 
+    @Test
+    void aRelayPassesOnNothingThatItsReceiverWouldRefuse() {
+        assertThat(at(B).receive(relayTo(A, CALL))).isNull();
+        assertThat(underWay).containsExactly(relayedFrom(A, CALL));
+
+        for (Envelope bad : List.of(relayTo(A, VOTE), relayTo(BESIDE_A, CALL))) {
+            assertThatThrownBy(() -> at(B).receive(bad))
+                    .isInstanceOf(MalformedEncodingException.class);
+        }
+        assertThat(underWay).hasSize(1);
+    }
+
+    @Test
+    void nothingRelayedIsTakenOrPassedOnBelowTheLevel() {
+        for (NodeId node : List.of(B, C)) {
+            Relay relay = new Relay(node, underWay::add, callersAt(node));
+            relay.become(NODES);
+            relay.tick(FeatureLevel.RELAYS - 1);
+            assertThat(relay.receive(node.equals(B) ? relayTo(A, CALL) : relayedFrom(A, CALL)))
+                    .isNull();
+        }
+        assertThat(underWay).isEmpty();
+    }
+
+    private static Envelope relayTo(NodeId sender, Envelope envelope) {
+        Bytes encoded = Bytes.wrap(MessageCodec.encode(envelope));
+        return Paths.between(sender, B, new RelayMessage.RelayTo(C, encoded));
+    }
+
     private static Envelope relayedFrom(NodeId sender, Envelope envelope) {
         Bytes encoded = Bytes.wrap(MessageCodec.encode(envelope));
         return Paths.between(B, C, new RelayMessage.RelayedFrom(sender, encoded));
