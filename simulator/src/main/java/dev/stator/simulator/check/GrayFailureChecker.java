@@ -16,17 +16,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Checks the cluster while one zone has a {@link GrayFailure}, and nothing else is wrong.
  *
  * <ul>
  *   <li>No group is without a serving leader for longer than {@link #FAILOVER_NANOS}.
- *   <li>From then on, no request fails at a router of a healthy zone.
+ *   <li>From then on, no request fails at a router of a healthy zone. An earlier write may still
+ *       end with an unknown outcome.
  *   <li>A leader that keeps its quorum loses its leadership only by handing it over, and does not
  *       hand it to a zone that has no quorum.
- *   <li>A zone whose links all flicker gives up the leaderships that it had.
+ *   <li>A zone whose links all flicker gives up its leaderships.
  *   <li>No group changes its leader again and again.
  * </ul>
  *
@@ -83,6 +86,9 @@ public final class GrayFailureChecker {
 
         /** The leadership that was handed to the sick zone since the last look. */
         private Ballot handedToSick = Ballot.NONE;
+
+        /** The nodes that have handed it over. */
+        private final Set<NodeId> formerLeaders = new TreeSet<>();
 
         private int changes;
 
@@ -145,12 +151,13 @@ public final class GrayFailureChecker {
         cluster.simulation().after(LOOK_NANOS, this::look);
     }
 
-    /** A later leadership is exempt, since a leader tries a transfer only once in 30 s. */
+    /** A node tries to transfer a group only once in 30 s. */
     private boolean staysInFlickeringZone(Group group) {
         return !failure.isOfOneLink()
                 && failure.flicker().filter(this::isNoticed).isPresent()
-                && group.electedNanos == beganNanos
-                && !group.handedOver.equals(group.served)
+                && !group.served.equals(Ballot.NONE)
+                && nowNanos() - group.electedNanos > FAILOVER_NANOS
+                && !group.formerLeaders.contains(group.served.owner())
                 && failure.isSick(cluster.node(group.served.owner()));
     }
 
@@ -267,6 +274,7 @@ public final class GrayFailureChecker {
     private void handedOver(Group group, GroupMessage.HandedOver handed) {
         if (handed.ballot().isAbove(group.handedOver)) {
             group.handedOver = handed.ballot();
+            group.formerLeaders.add(handed.ballot().owner());
             if (isKnownToBeSick()
                     && !handed.successors().isEmpty()
                     && failure.isSick(cluster.node(handed.successors().getFirst()))) {
@@ -283,13 +291,16 @@ public final class GrayFailureChecker {
         long leaseMillis = cluster.setup().timing().leaseNanos() / 1_000_000;
         return !failure.isOfOneLink()
                 && nowNanos() - beganNanos >= FAILOVER_NANOS
-                && failure.flicker().map(it -> it.cutMillis() >= leaseMillis).orElse(true);
+                && failure.flicker()
+                        .map(it -> it.cutMillis() >= leaseMillis || isNoticed(it))
+                        .orElse(true);
     }
 
     /** A request that a router got at this time has failed for want of service. */
     void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
+        long dueNanos = error instanceof ApiError.InternalServerError ? calledNanos : nowNanos();
         if (!lasts()
-                || calledNanos - beganNanos < FAILOVER_NANOS
+                || dueNanos - beganNanos < FAILOVER_NANOS
                 || failure.isSick(router)
                 || isAllowed(router, calledNanos, error)) {
             return;

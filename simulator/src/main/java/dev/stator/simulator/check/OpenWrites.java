@@ -2,6 +2,7 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage;
+import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -41,7 +42,8 @@ final class OpenWrites {
                     open.put(
                             new Call(envelope.from(), call.callId()),
                             new Write(call.group(), nowNanos, isRisked));
-            case AdminMessage.AdminCall call ->
+            case AdminMessage.AdminCall call
+                    when !(call.request() instanceof AdminRequest.ReadOnly) ->
                     open.put(
                             new Call(envelope.from(), call.callId()),
                             new Write(GroupId.SYSTEM, nowNanos, isRisked));

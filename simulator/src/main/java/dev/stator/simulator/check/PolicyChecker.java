@@ -175,7 +175,8 @@ public final class PolicyChecker {
         return fetches.wasCutOff(
                 call.signed().router().node(),
                 history.resource(),
-                call.sentNanos() - CHANGE_HOLDS_NANOS);
+                call.sentNanos() - CHANGE_HOLDS_NANOS,
+                call.sentNanos());
     }
 
     private boolean isPossible(Call call, boolean isAllowed, Oldest oldest) {

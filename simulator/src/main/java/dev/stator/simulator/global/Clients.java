@@ -24,6 +24,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -227,7 +228,7 @@ final class Clients {
                     }
                     ended.run();
                 },
-                error -> {
+                (router, error) -> {
                     if (isThrottled(region, error)) {
                         region.checkers()
                                 .throttling()
@@ -240,6 +241,7 @@ final class Clients {
                     } else if (hadTable && region.keepsTable()) {
                         checkFailure(
                                 region,
+                                router,
                                 request.operation() + " in " + region.name,
                                 calledNanos,
                                 error);
@@ -254,16 +256,15 @@ final class Clients {
     }
 
     /** Only the region's own faults excuse a failure; no other region and no link does. */
-    private void checkFailure(Region region, String request, long calledNanos, ApiError error) {
+    private void checkFailure(
+            Region region, SimulatedNode router, String request, long calledNanos, ApiError error) {
         switch (error) {
             case ApiError.TransactionConflict _ -> {}
             case ApiError.ServiceUnavailable(String message)
                     when message.contains(Messages.AHEAD_OF_THE_CLOCK)
                             && region.aheadMillisMax() > TimeUnit.MINUTES.toMillis(1) -> {}
             case ApiError.ServiceUnavailable _, ApiError.InternalServerError _ ->
-                    region.checkers()
-                            .progress()
-                            .requestFailed(request, calledNanos, error.message());
+                    region.checkers().requestFailed(router, request, calledNanos, error);
             case ApiError.ResourceNotFound _ when !region.leasesHold() -> {}
             default -> violations.add(Property.ANSWERS, request + " was answered with " + error);
         }

@@ -20,6 +20,7 @@ import dev.stator.simulator.engine.WallClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -86,17 +87,31 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
 
     /** Sends a request to any router that is up. */
     void send(ApiRequest request, Consumer<ApiResponse> answered, Consumer<ApiError> failed) {
-        ClientCall call = ClientCall.of(ClientCall.ACCOUNT, answered, failed);
+        send(request, answered, (_, error) -> failed.accept(error));
+    }
+
+    /** Also tells at which router the request has failed. */
+    void send(
+            ApiRequest request,
+            Consumer<ApiResponse> answered,
+            BiConsumer<SimulatedNode, ApiError> failed) {
         List<SimulatedNode> nodes = cluster().nodes();
         int first = random.nextInt(nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
-            if (nodes.get((first + i) % nodes.size()).request(call, request)) {
+            SimulatedNode node = nodes.get((first + i) % nodes.size());
+            ClientCall call =
+                    ClientCall.of(
+                            ClientCall.ACCOUNT, answered, error -> failed.accept(node, error));
+            if (node.request(call, request)) {
                 return;
             }
         }
         simulation.after(
                 Script.MILLIS,
-                () -> failed.accept(new ApiError.ServiceUnavailable(name + " is down")));
+                () ->
+                        failed.accept(
+                                nodes.get(first),
+                                new ApiError.ServiceUnavailable(name + " is down")));
     }
 
     /** Sends a request once, and waits for its end. */

@@ -126,11 +126,25 @@ class PolicyCheckerTest {
     }
 
     @Test
-    void aRouterWithoutAnAnswerMayMissADeny() {
+    void aRouterThatWasTurnedAwayAndThenAnsweredHasNoExcuse() {
+        checker.confirmed(ARN);
+        simulation.runFor(4 * SECOND);
+        ask();
+        answer(new AdminResponse.NotLeader(Optional.empty()));
+        ask();
+        answer(AdminResponse.Access.MISSING);
+        simulation.runFor(SECOND);
+        assertThat(passes(true)).isFalse();
+    }
+
+    @Test
+    void aRouterWithoutAnAnswerMayMissADenyUntilItShouldHaveAskedAgain() {
         checker.confirmed(ARN);
         ask();
-        simulation.runFor(60 * SECOND);
+        simulation.runFor(10 * SECOND);
         assertThat(passes(true)).isTrue();
+        simulation.runFor(1);
+        assertThat(passes(true)).isFalse();
     }
 
     @Test
