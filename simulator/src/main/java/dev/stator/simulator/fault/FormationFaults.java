@@ -1,7 +1,6 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -95,9 +94,9 @@ public final class FormationFaults {
         }
     }
 
-    /** Below this level no node tells of a member from which it has never heard. */
+    /** A cluster that is to be upgraded reaches its first level only with all its founders. */
     private boolean mayLoseDisk() {
-        return victim.starts() > 0 && cluster.versions().isInForce(FeatureLevel.NODES_JOIN);
+        return victim.starts() > 0 && !cluster.versions().isUpgrade();
     }
 
     /**
