@@ -95,6 +95,16 @@ class ArchiveScrubTest extends ScrubFixture {
                 .containsExactly(Kind.CONTRADICTED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"GAP, GAP", "DAMAGED, DAMAGED"})
+    void anArchiveThatFailsOnlyWhenAskedForEachRowLeavesThePassIncomplete(
+            Outcome failure, Archive coverage) {
+        scrub(20_000, 1 << 30);
+        spoil(followers().getFirst(), new StoreWrite.Delete(key(1)));
+        archive.failures.add(failure);
+        assertThat(archiveIn(afterNextPass())).isEqualTo(coverage);
+    }
+
     @Test
     void anArchiveThatAloneIsWrongIsNarrowedToKeysAndGetsABase() {
         scrub(20_000, 1 << 30);

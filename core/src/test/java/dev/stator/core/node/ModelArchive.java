@@ -34,6 +34,9 @@ final class ModelArchive {
     int urgentUploads;
     boolean uploads = true;
 
+    /** Runs when a leader asks for a base, before that is taken. */
+    Runnable whenContradicted = () -> {};
+
     private final ModelGroup group;
 
     ModelArchive(ModelGroup group) {
@@ -65,6 +68,7 @@ final class ModelArchive {
 
             @Override
             public void contradict(GroupId ignored, long lsn) {
+                whenContradicted.run();
                 takeBase();
             }
         };

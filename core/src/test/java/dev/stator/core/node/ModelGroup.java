@@ -35,7 +35,10 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +89,21 @@ final class ModelGroup {
 
     final List<ScrubFinding> findings = new ArrayList<>();
 
+    /** Whether a test has planted wrong rows, which a snapshot may copy. */
+    boolean hasWrongRows;
+
+    /** Gets each message between the nodes. */
+    Consumer<Envelope> whenSent = _ -> {};
+
+    /** The messages that wait until {@link #release} is called. */
+    Predicate<Message> isHeld = _ -> false;
+
+    /** Gets the batch of each entry once, when the first replica has taken it. */
+    Consumer<StoreBatch> whenCommitted = _ -> {};
+
+    /** Gets each batch of a repair before the node's store does. */
+    BiConsumer<ModelNode, StoreBatch> whenRepairing = (_, _) -> {};
+
     long nowNanos;
 
     private final PriorityQueue<Event> events =
@@ -93,6 +111,7 @@ final class ModelGroup {
                     Comparator.comparingLong(Event::nanos).thenComparingLong(Event::number));
     private final NavigableMap<Long, StoreBatch> committed = new TreeMap<>();
     private final Map<Long, PartitionResponse> answers = new HashMap<>();
+    private final List<Envelope> held = new ArrayList<>();
     private long numbers;
 
     /** Begins with all items in all stores, and the log cut. */
@@ -142,6 +161,11 @@ final class ModelGroup {
             answers.put(callId, response);
             return;
         }
+        whenSent.accept(envelope);
+        if (isHeld.test(envelope.message())) {
+            held.add(envelope);
+            return;
+        }
         ModelNode to = node(envelope.to().node());
         if (envelope.to().role() != Address.Role.STORAGE
                 || cutOff.contains(to)
@@ -168,6 +192,13 @@ final class ModelGroup {
         }
     }
 
+    /** Sends the messages that were held, and holds no more. */
+    void release() {
+        isHeld = _ -> false;
+        held.forEach(this::send);
+        held.clear();
+    }
+
     void count(String what) {
         counts.merge(what, 1, Integer::sum);
     }
@@ -179,6 +210,22 @@ final class ModelGroup {
                     node.crash();
                     after(afterMillis * MILLIS, node::start);
                 });
+    }
+
+    /** Takes the lead from the leader, or a member from the group, in one of several ways. */
+    void disturb() {
+        ModelNode any = nodes.get(random.nextInt(nodes.size()));
+        ModelNode node = random.nextInt(3) == 0 ? any : leader().orElse(any);
+        long millis = random.nextLong(random.nextInt(4) == 0 ? 15_000 : 2_000);
+        switch (random.nextInt(8)) {
+            case 0, 1 -> restart(node, millis);
+            case 2 -> nodes.forEach(each -> restart(each, millis / 10));
+            case 3, 4 -> {
+                cutOff.add(node);
+                after(millis * MILLIS, () -> cutOff.remove(node));
+            }
+            default -> node.after(0, shard -> shard.resignAll(nowNanos));
+        }
     }
 
     // ---- Clients
@@ -209,6 +256,10 @@ final class ModelGroup {
         return write(item, new PartitionRequest.Change.Put(image));
     }
 
+    static PartitionRequest<?> delete(int item) {
+        return write(item, new PartitionRequest.Change.Delete());
+    }
+
     private static PartitionRequest<?> write(int item, PartitionRequest.Change change) {
         return new PartitionRequest.Write(key(item), change, Optional.empty(), false, false, false);
     }
@@ -218,7 +269,7 @@ final class ModelGroup {
     }
 
     /** Asks the leader, if there is one, and returns the number of the call. */
-    private long call(PartitionRequest<?> request) {
+    long call(PartitionRequest<?> request) {
         long callId = ++numbers;
         leader().ifPresent(node -> {
             Address storage = Address.storage(node.id);
@@ -250,10 +301,7 @@ final class ModelGroup {
     void writeFor(long millis) {
         for (long passed = 0; passed < millis; passed += 10) {
             int item = random.nextInt(ITEMS);
-            call(
-                    random.nextInt(3) == 0
-                            ? write(item, new PartitionRequest.Change.Delete())
-                            : put(item));
+            call(random.nextInt(3) == 0 ? delete(item) : put(item));
             runFor(10);
         }
     }
@@ -261,7 +309,9 @@ final class ModelGroup {
     // ---- The model
 
     void committed(StoreBatch batch) {
-        committed.putIfAbsent(batch.appliedLsn(), batch);
+        if (committed.putIfAbsent(batch.appliedLsn(), batch) == null) {
+            whenCommitted.accept(batch);
+        }
     }
 
     long committedLsn() {

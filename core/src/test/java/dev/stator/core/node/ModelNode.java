@@ -167,12 +167,13 @@ final class ModelNode implements PlainShardPort {
         if (!isOfSnapshot) {
             group.committed(batch);
         }
-        write(batch, isOfSnapshot && !isVoid);
+        write(batch, isOfSnapshot && !isVoid && !group.hasWrongRows);
     }
 
     @Override
     public void repairStore(StoreBatch batch) {
         group.count("repairs");
+        group.whenRepairing.accept(this, batch);
         write(batch, !group.scrubs); // A healing may leave further wrong rows.
     }
 

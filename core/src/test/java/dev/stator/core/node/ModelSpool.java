@@ -24,6 +24,9 @@ final class ModelSpool implements SpoolIntake {
     boolean hasRoom = true;
     long lostBytes;
 
+    /** Whether the next record that is no entry is lost. */
+    boolean losesNextRecord;
+
     private final List<Runnable> unflushed = new ArrayList<>();
 
     void flush() {
@@ -56,7 +59,12 @@ final class ModelSpool implements SpoolIntake {
 
     @Override
     public void give(ArchiveRecord record) {
-        unflushed.add(() -> records.add(record));
+        if (losesNextRecord) {
+            losesNextRecord = false;
+            lostBytes++;
+        } else {
+            unflushed.add(() -> records.add(record));
+        }
     }
 
     @Override

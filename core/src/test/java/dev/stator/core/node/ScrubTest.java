@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubFinding.Kind;
+import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubState;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.key.PlacementKey;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scrub without an archive. */
 class ScrubTest extends ScrubFixture {
@@ -52,6 +58,20 @@ class ScrubTest extends ScrubFixture {
                                 && finding.rows() == wrong.evidence.size());
         assertThat(wrong.evidence)
                 .anyMatch(row -> row instanceof StoreWrite.Put && Arrays.equals(row.key(), extra));
+    }
+
+    @Test
+    void aHealingDoesNotCopyAWrongRowOfItsSourceThatLiesBetweenItsKeys() {
+        scrub(20_000, 1 << 30);
+        ModelNode wrong = followers().getFirst();
+        List<ModelNode> sources = group.nodes.stream().filter(node -> node != wrong).toList();
+        spoil(wrong, new StoreWrite.Delete(key(2)), new StoreWrite.Delete(key(4)));
+        spoil(sources.getFirst(), new StoreWrite.Delete(key(3)));
+        spoil(wrong, new StoreWrite.Delete(key(6)), new StoreWrite.Delete(key(8)));
+        spoil(sources.getLast(), new StoreWrite.Delete(key(7)));
+        afterNextPass();
+        afterNextPass();
+        group.nodes.forEach(group::check);
     }
 
     @Test
@@ -153,6 +173,37 @@ class ScrubTest extends ScrubFixture {
         scrub(500, 1 << 30);
         group.runFor(5_000);
         assertThat(leader().scrubState()).isEqualTo(ScrubState.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerThatComesToLeadDuringItsHealingIsLeftAlone(boolean hasBegun) {
+        scrub(2_000, 1 << 30);
+        ModelNode wrong = followers().getFirst();
+        spoil(wrong, new StoreWrite.Delete(key(5)));
+        group.isHeld =
+                message -> {
+                    boolean isHeld =
+                            hasBegun
+                                    ? message instanceof SnapshotMessage.RowsFound
+                                    : message instanceof Message.Scrub(ScrubMessage.HealWanted _);
+                    group.count(isHeld ? "held" : "sent");
+                    return isHeld;
+                };
+        group.await("the healing stalls", () -> group.counts.containsKey("held"));
+        group.cutOff.add(followers().getLast());
+        group.serves(group.put(6));
+        leader().after(0, shard -> shard.resignAll(group.nowNanos));
+        for (int millis = 0; !wrong.status().orElseThrow().leads(); millis++) {
+            assertThat(millis).isLessThan(5_000);
+            group.runFor(1);
+        }
+        group.cutOff.clear();
+        group.release();
+        group.runFor(50);
+
+        assertThat(group.counts).doesNotContainKey("repairs");
+        assertThat(wrong.evidence).hasSize(hasBegun ? 1 : 0);
     }
 
     @Test
