@@ -2,6 +2,10 @@ package dev.stator.core.autoadmin.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Job;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
@@ -32,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class SystemStore {
     /** Items of a page, so that a few tables take several pages. */
     public int pageItems = 3;
+
+    /** The number of writes that were applied. */
+    public long writes;
 
     private final TreeMap<PlacementKey, Item> items = new TreeMap<>();
     private final TreeSet<TableId> everCreated = new TreeSet<>();
@@ -77,6 +84,21 @@ public final class SystemStore {
     /** Returns the deleted tables whose streams are kept. */
     public List<TableRecord> dropped() {
         return stored().dropped().stream().map(StoredTables.Stored::record).toList();
+    }
+
+    public List<Backup> backups() {
+        return in(BackupRecords.RANGE).stream().map(BackupRecords::decode).toList();
+    }
+
+    public List<Transfer> transfers() {
+        return in(TransferRecords.FORMAT.range()).stream()
+                .map(TransferRecords.FORMAT::decode)
+                .toList();
+    }
+
+    public List<Job> jobs() {
+        RecordFormat<JobList> format = JobList.format(() -> FeatureLevel.HIGHEST);
+        return item(format.key()).map(format.decode()).orElse(JobList.NONE).jobs();
     }
 
     /** Parts that nothing will ever name. */
@@ -200,6 +222,7 @@ public final class SystemStore {
             return new PartitionResponse.ConditionFailed(Optional.empty(), 1);
         }
         if (apply) {
+            writes++;
             switch (write.change()) {
                 case Change.Put(Item item) -> put(write.key(), before, item);
                 case Change.Replicated _, Change.Purge _ ->
