@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.changes.IndexedTable.Envelope;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
 import dev.stator.model.table.IndexStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever messages are lost, late or repeated, whatever records are lost, and whoever leads on
  * either side, or goes on as if it led: in the end an index holds exactly the entries of the
- * table's items.
+ * table's items. So it does whenever the leader says that the index has caught up, since a later
+ * write or repair would hide a wrong entry.
  *
  * <p>A failure names its seed. Replay it by {@code ./build -pl core -am test
  * -Dtest=PropagationPropertyTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more
@@ -23,8 +28,11 @@ class PropagationPropertyTest {
     private static final int SEEDS = Integer.getInteger("stator.seeds", 400);
     private static final int STEPS = 400;
 
-    /** Of a seed in four; a page holds few of such items. */
-    private static final int NOTE_CHARS = 50_000;
+    /** Of a seed in four; a page holds few of such items, and no key takes such a note. */
+    private static final AttributeValue BALLAST =
+            new AttributeValue.B(Bytes.wrap(new byte[47_000]));
+
+    private static final String LONG_NOTE = "x".repeat(3_000);
 
     private static final int HEAVY_ONE_IN = 4;
 
@@ -33,6 +41,9 @@ class PropagationPropertyTest {
 
     /** Else stores have at once what is committed. */
     private static final int PROMPT_STORES_ONE_IN = 3;
+
+    /** In the other histories, an index often loses records, and its repairs come far. */
+    private static final int QUIET_IN_FIVE = 2;
 
     /** Messages that may come once more, however late. */
     private static final int MEMORIES_MAX = 40;
@@ -45,18 +56,21 @@ class PropagationPropertyTest {
             return;
         }
         int repaired = 0;
+        int compared = 0;
         for (long next = 1; next <= SEEDS; next++) {
-            repaired += run(next) > 0 ? 1 : 0;
+            History history = run(next);
+            repaired += history.table.repairsBegun > 0 ? 1 : 0;
+            compared += history.comparisons;
         }
         assertThat(repaired).as("histories with a repair").isGreaterThan(SEEDS / 10);
+        assertThat(compared).as("comparisons of an index that has caught up").isGreaterThan(SEEDS);
     }
 
-    /** Returns how many repairs were begun. */
-    private static int run(long seed) {
+    private static History run(long seed) {
         try {
             History history = new History(seed);
             history.run();
-            return history.table.repairsBegun;
+            return history;
         } catch (Throwable e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
@@ -69,6 +83,9 @@ class PropagationPropertyTest {
         private final List<Replica> deposed = new ArrayList<>();
         private final boolean isHeavy;
         private final boolean hasLocal;
+        private final boolean hasOutages;
+        private int comparisons;
+        private long comparedLsn;
         private boolean defined;
         private IndexStatus state = IndexStatus.CREATING;
 
@@ -76,6 +93,7 @@ class PropagationPropertyTest {
             random = new Random(seed);
             isHeavy = seed % HEAVY_ONE_IN == 0;
             hasLocal = seed % LOCAL_ONE_IN == 0;
+            hasOutages = seed % 5 >= QUIET_IN_FIVE;
             table = new IndexedTable(hasLocal);
             table.storesLag = seed % PROMPT_STORES_ONE_IN != 0;
         }
@@ -90,7 +108,12 @@ class PropagationPropertyTest {
                 if (i == definedAt && !early) {
                     want(IndexStatus.CREATING);
                 }
-                act();
+                if (hasOutages && random.nextInt(8) == 0) {
+                    leap();
+                } else {
+                    act();
+                }
+                checkIfCaughtUp();
                 if (random.nextInt(4) == 0) {
                     table.ask();
                 }
@@ -113,6 +136,74 @@ class PropagationPropertyTest {
                             hasLocal ? table.itemsWithNotes() : List.of());
         }
 
+        /** Takes many steps at once, which single ones would seldom do in this order. */
+        private void leap() {
+            switch (random.nextInt(12)) {
+                case 0, 1 -> {
+                    for (int left = 2 + random.nextInt(3); left > 0; left--) {
+                        write();
+                        table.table.commitAll();
+                    }
+                    table.loseRecords();
+                    write();
+                }
+                case 2 -> {
+                    for (int left = 20; left > 0 && !hasCaughtUp(); left--) {
+                        table.step();
+                    }
+                }
+                default -> flow(random.nextBoolean());
+            }
+        }
+
+        /** Messages arrive and logs commit, while the table's store may stand still. */
+        private void flow(boolean stores) {
+            for (int left = random.nextInt(16); left > 0; left--) {
+                table.table.commitNext();
+                if (stores) {
+                    table.table.store();
+                }
+                table.table.leader().completeScans();
+                deliver();
+                table.target(0).commitAll();
+                table.target(1).commitAll();
+            }
+        }
+
+        private boolean hasCaughtUp() {
+            Replica leader = table.table.leader();
+            return leader.propagator.lags().containsKey(table.index().placement().id())
+                    && leader.propagator.knowsPositions()
+                    && !leader.propagator.repairs()
+                    && leader.propagator.untakenBytes() == 0
+                    && (state == IndexStatus.ACTIVE || isBackfilled());
+        }
+
+        private boolean isBackfilled() {
+            return table.table
+                    .leader()
+                    .propagator
+                    .backfilled()
+                    .contains(table.index().placement().id());
+        }
+
+        private void checkIfCaughtUp() {
+            List<Replica> leaders =
+                    Stream.of(table.table, table.target(0), table.target(1))
+                            .map(IndexedTable.Group::leader)
+                            .toList();
+            long lsn = leaders.getFirst().takenLsn();
+            if (lsn != comparedLsn
+                    && leaders.stream().allMatch(it -> it.appliedLsn() == it.takenLsn())
+                    && hasCaughtUp()) {
+                comparedLsn = lsn;
+                comparisons++;
+                assertThat(table.indexed())
+                        .as("an index that has caught up with LSN %d", lsn)
+                        .isEqualTo(table.expected());
+            }
+        }
+
         private void define(IndexStatus status) {
             table.commit();
             table.define(status);
@@ -129,8 +220,7 @@ class PropagationPropertyTest {
 
         private void act() {
             switch (random.nextInt(23)) {
-                case 0, 1, 2, 3 -> put("k" + random.nextInt(12), "c" + random.nextInt(6));
-                case 4 -> table.delete("k" + random.nextInt(12));
+                case 0, 1, 2, 3, 4 -> write();
                 case 5, 6, 7 -> table.table.commitNext();
                 case 8, 9 -> anyTarget().commitNext();
                 case 10, 11, 12 -> deliver();
@@ -157,12 +247,24 @@ class PropagationPropertyTest {
             }
         }
 
-        private void put(String pk, String color) {
-            String note = isHeavy ? "x".repeat(NOTE_CHARS) : "n" + random.nextInt(3);
-            table.put(IndexedTable.item(pk, color, note));
+        private void write() {
+            String pk = "k" + random.nextInt(12);
+            if (random.nextInt(5) == 0) {
+                table.delete(pk);
+            } else {
+                String note = isHeavy ? LONG_NOTE : "n" + random.nextInt(3);
+                AttributesBuilder item = new AttributesBuilder();
+                IndexedTable.item(pk, "c" + random.nextInt(6), note)
+                        .attributes()
+                        .forEach(item::put);
+                if (isHeavy) {
+                    item.put("ballast", BALLAST);
+                }
+                table.put(item.toItem());
+            }
         }
 
-        /** The index goes, and one of the same name comes; or it stays. */
+        /** The index goes, and one of the same name comes; or it stays, and may become active. */
         private void replace() {
             if (defined && random.nextInt(20) == 0) {
                 table.commit();
@@ -171,6 +273,8 @@ class PropagationPropertyTest {
                 want(IndexStatus.CREATING);
             } else if (defined && random.nextInt(20) == 0) {
                 want(state); // Something else about it has changed.
+            } else if (state == IndexStatus.CREATING && isBackfilled()) {
+                want(IndexStatus.ACTIVE);
             }
         }
 
@@ -183,7 +287,9 @@ class PropagationPropertyTest {
                 return;
             }
             Envelope envelope = table.wire.get(random.nextInt(table.wire.size()));
-            if (envelope.message() instanceof TakeChanges && memories.size() < MEMORIES_MAX) {
+            boolean isRemembered =
+                    envelope.message() instanceof TakeChanges || random.nextInt(4) == 0;
+            if (isRemembered && memories.size() < MEMORIES_MAX) {
                 memories.add(envelope);
             }
             if (random.nextInt(10) == 0) {
@@ -210,6 +316,10 @@ class PropagationPropertyTest {
 
         private void electSource() {
             if (random.nextInt(4) != 0) {
+                return;
+            }
+            if (random.nextInt(4) == 0) {
+                table.table.electAgain();
                 return;
             }
             if (random.nextBoolean()) {
