@@ -21,6 +21,8 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.StreamViewType;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -37,6 +39,9 @@ final class ModelStream {
     private final List<Shard> shards = new ArrayList<>();
     private final Set<String> expired = new TreeSet<>();
     private int listed;
+
+    /** The logs have their own copies, so that a write from a pass is not among these. */
+    private final Set<VersionedItem> given = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private static final class Log {
         final NavigableMap<Long, ItemChange> writes = new TreeMap<>();
@@ -88,8 +93,19 @@ final class ModelStream {
         Log log = logs.get(partitionOf(write.key()));
         log.lsn++;
         if (isLocal) {
-            log.writes.put(log.lsn, ItemChange.ofWrite(log.lsn, wallMillis * 1_000, write));
+            VersionedItem copy =
+                    new VersionedItem(write.key(), write.version(), write.item(), write.round());
+            log.writes.put(log.lsn, ItemChange.ofWrite(log.lsn, wallMillis * 1_000, copy));
         }
+    }
+
+    long lastLsnOf(PlacementKey key) {
+        return logs.get(partitionOf(key)).lsn;
+    }
+
+    /** Returns whether this very object was read from the stream. */
+    boolean hasGiven(VersionedItem write) {
+        return given.contains(write);
     }
 
     void trim() {
@@ -221,6 +237,7 @@ final class ModelStream {
                 break;
             }
             page.add(change);
+            given.add(change.write().orElseThrow());
         }
         Optional<String> next =
                 to >= shard.until

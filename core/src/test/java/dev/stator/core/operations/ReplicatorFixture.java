@@ -61,6 +61,10 @@ abstract class ReplicatorFixture {
     /** Whether an outcome is lost although the call or request has been served. */
     BooleanSupplier losesAnswer = () -> false;
 
+    /** Whether a call or a request fails at once, and is served later all the same. */
+    BooleanSupplier timesOut = () -> false;
+
+    Observer observer = new Observer() {};
     LongSupplier linkMillis = () -> 10;
     LongSupplier localMillis = () -> 1;
     long roundMillis = Replicator.Timing.DEFAULT.roundMillis();
@@ -81,6 +85,13 @@ abstract class ReplicatorFixture {
         List<VersionedItem> writes() {
             return call instanceof PeerCall.ApplyWrites apply ? apply.items() : List.of();
         }
+    }
+
+    /** Is told what a region has served without an error, at that moment. */
+    interface Observer {
+        default void served(Call call) {}
+
+        default void served(ModelRegion region, ApiRequest request) {}
     }
 
     /** A process with a replicator. */
@@ -168,17 +179,32 @@ abstract class ReplicatorFixture {
                     () -> {
                         if (isOpen[0] && isAlive) {
                             isOpen[0] = false;
-                            after(MILLI, outcome(() -> region.run(request), answered, failed));
+                            after(MILLI, outcome(() -> serve(request), answered, failed));
                         }
                     };
             if (fails.test(request)) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+            } else if (timesOut.getAsBoolean()) {
+                after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+                serveUnheard(localMillis.getAsLong(), () -> serve(request));
             } else if (request instanceof GetRecordsRequest read && read.waitMillis() > 0) {
                 wake(() -> isOpen[0] && isAlive && isQuiet(read), serve);
                 agenda.after(read.waitMillis() * MILLI, serve);
             } else {
                 agenda.after(localMillis.getAsLong() * MILLI, serve);
             }
+        }
+
+        private ApiResponse serve(ApiRequest request) {
+            ApiResponse response = region.run(request);
+            observer.served(region, request);
+            return response;
+        }
+
+        private PeerAnswer serve(Call call) {
+            PeerAnswer answer = region(call.to()).serve(call.call(), region(region.name));
+            observer.served(call);
+            return answer;
         }
 
         private boolean isQuiet(GetRecordsRequest read) {
@@ -213,12 +239,20 @@ abstract class ReplicatorFixture {
                 after((hangs.test(made) ? 10_000 : 1) * MILLI, () -> failed.accept(cutError));
                 return;
             }
-            Supplier<R> serve =
-                    () -> call.answerType().cast(region(to).serve(call, region(region.name)));
+            Supplier<R> serve = () -> call.answerType().cast(serve(made));
+            if (timesOut.getAsBoolean()) {
+                after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
+                serveUnheard(linkMillis.getAsLong(), serve);
+                return;
+            }
             agenda.after(
                     linkMillis.getAsLong() * MILLI,
                     () -> after(linkMillis.getAsLong() * MILLI, outcome(serve, answered, failed)));
         }
+    }
+
+    private void serveUnheard(long millis, Supplier<?> serve) {
+        agenda.after(millis * MILLI, () -> outcome(serve, _ -> {}, _ -> {}).run());
     }
 
     private <R> Runnable outcome(

@@ -23,10 +23,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Regions write the same keys, while links are cut, processes die and shards end. Meanwhile one
  * region is removed, another is added, and the feature level rises. Each region learns of such a
- * change at a time of its own.
+ * change at a time of its own. {@link ArrivalChecker} follows each write.
  */
 class ReplicatorPropertyTest extends ReplicatorFixture {
     private static final int STEPS = 1_200;
+    private static final int BUSY_STEPS = 400;
+
+    private final ArrivalChecker arrivals = new ArrivalChecker(this);
 
     /** The regions that have a replica and have not been removed. */
     private final List<String> names = new ArrayList<>(List.of("a", "b", "c"));
@@ -50,10 +53,16 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         return LongStream.range(first, first + Long.getLong("stator.seeds", 4));
     }
 
+    static LongStream busySeeds() {
+        long first = Long.getLong("stator.seed", 1);
+        return LongStream.range(first, first + Long.getLong("stator.seeds", 8));
+    }
+
     @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
     @MethodSource("seeds")
     void regionsConvergeWithoutAFinding(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
+        observer = arrivals;
         roundMillis = 1_000;
         memoryBytes = 4 << 20;
         featureLevel = seed % 2 == 0 ? FeatureLevel.HIGHEST : FeatureLevel.GLOBAL_TABLES;
@@ -87,10 +96,105 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
 
         forgetStrandedWrites();
         assertConverged("a", "b", "d");
+        assertThat(arrivals.owedAmong(names)).as("writes that no peer has got").isEmpty();
         assertThat(findings()).as("findings of seed %d: %s", seed, warnings).isZero();
         assertThat(mostHeldBytes).isLessThanOrEqualTo(memoryBytes);
         long round = region("a").global.round();
         passUntil(60, () -> region("a").global.round() > round + 1);
+    }
+
+    /** Writes of few keys come faster than the link answers, so several batches are under way. */
+    @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
+    @MethodSource("busySeeds")
+    void everyWriteOfABusyTableArrivesInOrder(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        observer = arrivals;
+        featureLevel = seed % 2 == 0 ? FeatureLevel.HIGHEST : FeatureLevel.GLOBAL_TABLES;
+        memoryBytes = 4 << 20;
+        names.remove("c");
+        begin("a", "b");
+        int linkMillisMax = 50 << random.nextInt(5);
+        int failsOneIn = 30 << random.nextInt(5);
+        int keys = 4 << random.nextInt(4);
+        boolean trims = seed % 3 == 0;
+        linkMillis = () -> random.nextInt(linkMillisMax);
+        localMillis = () -> random.nextInt(random.nextInt(50) == 0 ? 1_500 : 5);
+        losesAnswer = () -> random.nextInt(failsOneIn) == 0;
+        timesOut = losesAnswer;
+        fails = _ -> random.nextInt(failsOneIn) == 0;
+        isCut = _ -> random.nextInt(failsOneIn) == 0;
+        for (int step = 0; step < BUSY_STEPS; step++) {
+            ModelRegion region = region(random.nextInt(5) == 0 ? "b" : "a");
+            writeSome(region, keys, random);
+            disturb(region, "key" + random.nextInt(keys), random, trims);
+            pass(random.nextInt(random.nextInt(50) == 0 ? 2_000 : 60) / 1_000.0);
+            if (step % 3 == 0) {
+                checkBounds();
+            }
+        }
+        heal();
+        fails = _ -> false;
+        losesAnswer = () -> false;
+        timesOut = losesAnswer;
+        passUntil(60, () -> arrivals.owedAmong(names).isEmpty());
+        passUntil(60, requestVerification("a"));
+
+        assertConverged("a", "b");
+        assertThat(findings()).as("findings of seed %d: %s", seed, warnings).isZero();
+        assertThat(mostHeldBytes).isLessThanOrEqualTo(memoryBytes);
+        assertThat(warnings).noneMatch(it -> !trims && it.contains("no longer has all writes"));
+        passUntil(
+                10,
+                () -> hosts.stream().allMatch(it -> !it.isAlive || it.replicator.heldBytes() == 0));
+    }
+
+    private void writeSome(ModelRegion region, int keys, Random random) {
+        for (int left = random.nextInt(random.nextInt(20) == 0 ? 30 : 3); left > 0; left--) {
+            String key = "key" + random.nextInt(keys);
+            String value = "x".repeat(random.nextInt(20) == 0 ? 20_000 : 1);
+            noteWritten(
+                    region,
+                    random.nextInt(4) == 0
+                            ? delete(region.name, key)
+                            : put(region.name, key, value));
+        }
+    }
+
+    private void disturb(ModelRegion region, String key, Random random, boolean trims) {
+        switch (random.nextInt(300)) {
+            case 0 -> {
+                kill(region.name);
+                start(region.name);
+            }
+            case 1 -> {
+                hosts.stream().filter(it -> it.region == region).forEach(it -> it.freeze(true));
+                start(region.name);
+            }
+            case 2, 3 -> hosts.forEach(host -> host.freeze(false));
+            case 4, 5 -> {
+                if (trims) {
+                    region.stream.trim();
+                }
+            }
+            case 6 -> {
+                if (trims) {
+                    region.stream.expireEndedShards();
+                }
+            }
+            case 7, 8, 9, 10, 11, 12 -> region.stream.endShard(key(key), random.nextBoolean());
+            case 13 -> requestVerification(region.name);
+            default -> {
+                if (random.nextInt(10) == 0) {
+                    region.stream.list();
+                }
+            }
+        }
+    }
+
+    private void noteWritten(ModelRegion region, VersionedItem write) {
+        written.add(new Written(region, write, nowMillis(), region.global.round()));
+        names.forEach(to -> missing(region.name, to).add(written.getLast()));
+        arrivals.written(region, write, names);
     }
 
     private void tellAll() {
@@ -145,9 +249,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         ModelRegion region = region(name);
         String key = "key" + random.nextInt(random.nextBoolean() ? 10 : 300);
         if (!name.equals("d") || isSeededByAll(region)) {
-            VersionedItem write = random.nextInt(3) == 0 ? delete(name, key) : put(name, key);
-            written.add(new Written(region, write, nowMillis(), region.global.round()));
-            names.forEach(to -> missing(name, to).add(written.getLast()));
+            noteWritten(region, random.nextInt(3) == 0 ? delete(name, key) : put(name, key));
         }
         switch (random.nextInt(400)) {
             case 0 -> isCut = call -> call.touches(name);
@@ -217,7 +319,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
 
     private void checkBounds(Written oldest, ModelRegion to) {
         ModelRegion from = oldest.region();
-        String lack = "%s lacks %s of %s".formatted(to.name, oldest.write(), from.name);
+        String lack = "%s lacks %s of %s".formatted(to.name, oldest.write().version(), from.name);
         from.progress()
                 .toPeer(to.id())
                 .ifPresent(sent ->
