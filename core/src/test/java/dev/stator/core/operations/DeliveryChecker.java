@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,14 +32,15 @@ import java.util.regex.Pattern;
  * <p>A record is <i>settled</i> once the function has taken it, or once a revision that is not
  * older than the confirmed one has filtered it out or given it up. What a deposed process decides
  * by an older revision settles nothing. No saved cursor may pass a record that is neither settled
- * nor counted as trimmed.
+ * nor counted as trimmed. {@link CallChecker} checks that nothing is done too often.
  */
-final class DeliveryChecker implements TriggerFixture.Observer {
+final class DeliveryChecker {
     private static final Pattern GIVEN_UP =
             Pattern.compile("gave up \\d+ records of (\\S+), from (\\d+) to (\\d+)");
 
     private final TriggerFixture fixture;
     private final String uuid;
+    private final CallChecker calls;
     private final List<Written> written = new ArrayList<>();
 
     /** The first revision comes first. */
@@ -58,6 +60,11 @@ final class DeliveryChecker implements TriggerFixture.Observer {
         final long atMillis;
         final Map<Long, Integer> failuresByRevision = new HashMap<>();
         boolean isSettled;
+        boolean isDelivered;
+
+        /** Whether any process has filtered it out or given it up, by any revision. */
+        boolean isPassedOver;
+
         boolean isTrimmed;
         boolean isBeforeStart;
 
@@ -78,6 +85,7 @@ final class DeliveryChecker implements TriggerFixture.Observer {
     DeliveryChecker(TriggerFixture fixture, String uuid) {
         this.fixture = fixture;
         this.uuid = uuid;
+        calls = new CallChecker(fixture);
     }
 
     // ---- What clients and the function do
@@ -86,9 +94,16 @@ final class DeliveryChecker implements TriggerFixture.Observer {
         revisions.add(settings);
     }
 
-    void put(String key) {
-        Map<Long, Long> before = fixture.cluster.streams.lastLsns();
-        fixture.put(key);
+    MappingSettings latest() {
+        return revisions.getLast();
+    }
+
+    /**
+     * @param before the ends of the logs before the write
+     * @param isListed whether the control plane knows the record's shard. LATEST takes one that it
+     *     does not know yet from its start
+     */
+    void written(String key, Map<Long, Long> before, boolean isListed) {
         Map.Entry<Long, Long> end =
                 fixture.cluster.streams.lastLsns().entrySet().stream()
                         .filter(each -> !each.getValue().equals(before.get(each.getKey())))
@@ -103,22 +118,29 @@ final class DeliveryChecker implements TriggerFixture.Observer {
                         fixture.cluster.nowMillis);
         record.isSettled = startsAtLatest() && !hasStarted;
         record.isBeforeStart =
-                startsAtLatest() && revisions.stream().noneMatch(MappingSettings::isEnabled);
+                isListed
+                        && startsAtLatest()
+                        && revisions.stream().noneMatch(MappingSettings::isEnabled);
         written.add(record);
     }
 
     /** Records that are trimmed before the starting position is fixed would not be counted. */
-    void trimIfStarted() {
-        if (hasStarted) {
-            fixture.cluster.streams.trim();
-            written.forEach(record -> record.isTrimmed = true);
-        }
+    boolean hasStarted() {
+        return hasStarted;
+    }
+
+    void trimmed() {
+        written.forEach(record -> record.isTrimmed = true);
     }
 
     /** The function has taken so many records of a call, and has failed on the rest. */
     void processed(Event event, int taken) {
         List<Written> batch = recordsOf(event.numbers());
-        batch.subList(0, taken).forEach(record -> record.isSettled = true);
+        calls.processed(event, taken);
+        for (Written record : batch.subList(0, taken)) {
+            record.isSettled = true;
+            record.isDelivered = true;
+        }
         batch.subList(taken, batch.size())
                 .forEach(record ->
                         record.failuresByRevision.merge(
@@ -127,16 +149,24 @@ final class DeliveryChecker implements TriggerFixture.Observer {
 
     // ---- What the processes do
 
-    @Override
-    public void read(Host host, Mapping mapping, int number) {
+    void read(Host host, Mapping mapping, int number) {
         lastRead.put(host, mapping);
-        if (isInForce(mapping) && !TriggerFixture.passes(settingsOf(mapping), number)) {
-            written.get(number - 1).isSettled = true;
+        if (!TriggerFixture.passes(settingsOf(mapping), number)) {
+            passOver(written.get(number - 1), mapping);
         }
     }
 
-    @Override
-    public void called(Event event) {
+    private void passOver(Written record, Mapping mapping) {
+        record.isPassedOver = true;
+        record.isSettled |= isInForce(mapping);
+    }
+
+    void ended(Event event) {
+        calls.ended(event);
+    }
+
+    void called(Event event) {
+        calls.called(event);
         MappingSettings settings = settingsOf(event.mapping());
         check(
                 isInForce(event.mapping()),
@@ -173,8 +203,7 @@ final class DeliveryChecker implements TriggerFixture.Observer {
         }
     }
 
-    @Override
-    public void reported(Mapping mapping, FailedBatch batch) {
+    void reported(Mapping mapping, FailedBatch batch) {
         check(
                 settingsOf(mapping).failureDestination().isPresent(),
                 "a batch is reported without a destination",
@@ -189,32 +218,35 @@ final class DeliveryChecker implements TriggerFixture.Observer {
                     isForAge ? isTooOld(record, mapping) : hasNoRetry(record, mapping),
                     "a record is given up too early for " + batch.reason(),
                     record);
-            record.isSettled |= isInForce(mapping);
+            check(
+                    batch.invocations() <= failuresOf(record, mapping),
+                    "a record is reported with the failures of another",
+                    record);
+            passOver(record, mapping);
         }
     }
 
     /** Only the log tells of discarded records. The range may include those of other lanes. */
-    @Override
-    public void warned(Host host, String message) {
+    void warned(Host host, String message) {
         Matcher range = GIVEN_UP.matcher(message);
         Mapping mapping = lastRead.get(host);
         if (!range.find()
+                || !message.contains("mapping " + uuid + " ")
                 || mapping == null
-                || !isInForce(mapping)
                 || settingsOf(mapping).failureDestination().isPresent()) {
             return;
         }
         for (Written record : written) {
-            record.isSettled |=
-                    record.group == StreamPositions.shardName(range.group(1)).groupId()
-                            && record.lsn >= StreamPositions.ofNumber(range.group(2))
-                            && record.lsn <= StreamPositions.ofNumber(range.group(3))
-                            && (isTooOld(record, mapping) || hasNoRetry(record, mapping));
+            if (record.group == StreamPositions.shardName(range.group(1)).groupId()
+                    && record.lsn >= StreamPositions.ofNumber(range.group(2))
+                    && record.lsn <= StreamPositions.ofNumber(range.group(3))
+                    && (isTooOld(record, mapping) || hasNoRetry(record, mapping))) {
+                passOver(record, mapping);
+            }
         }
     }
 
-    @Override
-    public void served(ApiRequest request) {
+    void served(ApiRequest request) {
         ConsumerTable.ItemKey key = MappingStore.key(FakeCluster.ACCOUNT, uuid);
         if (request instanceof UpdateItemRequest write
                 && ConsumerTable.ItemKey.of(write.key()).equals(key)) {
@@ -227,6 +259,7 @@ final class DeliveryChecker implements TriggerFixture.Observer {
                     "the saved progress goes back",
                     next);
             saved = next;
+            checkCounts();
             hasStarted |=
                     saved.appliedRevision() > 0
                             && (!startsAtLatest()
@@ -235,9 +268,34 @@ final class DeliveryChecker implements TriggerFixture.Observer {
                                             .isEnabled());
             fixture.table.get(
                     key,
-                    item -> checkCursors(item.orElseThrow()),
+                    item -> {
+                        calls.saved(item.orElseThrow());
+                        checkCursors(item.orElseThrow());
+                    },
                     error -> check(false, "the mapping cannot be read", error));
         }
+    }
+
+    /** A record that is repeated after a takeover counts once, since its cursor was not saved. */
+    private void checkCounts() {
+        long delivered = count(record -> record.isDelivered);
+        check(
+                saved.delivered() <= delivered,
+                "more records count as delivered than are",
+                delivered);
+        long ended = count(record -> record.isDelivered || record.isPassedOver);
+        check(
+                saved.delivered() + saved.givenUp() <= ended,
+                "more records count as delivered or given up than are",
+                ended);
+        check(
+                saved.trimmed() == 0 || count(record -> record.isTrimmed) > 0,
+                "records count as trimmed, but none is",
+                uuid);
+    }
+
+    private long count(Predicate<Written> counts) {
+        return written.stream().filter(counts).count();
     }
 
     private void checkCursors(Item item) {
@@ -293,8 +351,11 @@ final class DeliveryChecker implements TriggerFixture.Observer {
         if (saved.appliedRevision() < revisions.size()) {
             left.add("the last revision is not confirmed");
         }
-        if (written.stream().filter(record -> !record.isSettled).count() > saved.trimmed()) {
+        if (count(record -> !record.isSettled) > saved.trimmed()) {
             left.add("lost records are not counted");
+        }
+        if (count(it -> it.isDelivered && !it.isPassedOver && !it.isTrimmed) > saved.delivered()) {
+            left.add("delivered records are not counted");
         }
         return left;
     }
@@ -331,8 +392,11 @@ final class DeliveryChecker implements TriggerFixture.Observer {
 
     private boolean hasNoRetry(Written record, Mapping mapping) {
         int retries = settingsOf(mapping).retriesMax();
-        return retries != MappingSettings.UNLIMITED
-                && record.failuresByRevision.getOrDefault(mapping.revision(), 0) > retries;
+        return retries != MappingSettings.UNLIMITED && failuresOf(record, mapping) > retries;
+    }
+
+    private static int failuresOf(Written record, Mapping mapping) {
+        return record.failuresByRevision.getOrDefault(mapping.revision(), 0);
     }
 
     private List<Written> recordsOf(List<Integer> numbers) {

@@ -108,6 +108,8 @@ abstract class TriggerFixture {
 
         default void called(Event event) {}
 
+        default void ended(Event event) {}
+
         default void reported(Mapping mapping, FailedBatch batch) {}
 
         default void warned(Host host, String message) {}
@@ -301,6 +303,11 @@ abstract class TriggerFixture {
                 Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then) {
             Event event = new Event(mapping, numbersOf(records), this);
             observer.called(event);
+            Consumer<Invocation> ended =
+                    outcome -> {
+                        observer.ended(event);
+                        then.accept(outcome);
+                    };
             boolean[] isSending = {true};
             after(
                     sendMillis.apply(event) * MILLI,
@@ -310,13 +317,13 @@ abstract class TriggerFixture {
                             events.add(event);
                             sent.run();
                             Invocation outcome = function.apply(event);
-                            after(callMillis.apply(event) * MILLI, () -> then.accept(outcome));
+                            after(callMillis.apply(event) * MILLI, () -> ended.accept(outcome));
                         }
                     });
             return () -> {
                 if (isSending[0]) {
                     isSending[0] = false;
-                    after(0, () -> then.accept(new Invocation.NotStarted("cut off")));
+                    after(0, () -> ended.accept(new Invocation.NotStarted("cut off")));
                 }
             };
         }

@@ -12,6 +12,7 @@ import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.MappingProgress;
 import dev.stator.core.triggers.StoredMapping.State;
 import dev.stator.model.Item;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -212,6 +213,27 @@ class TriggerIsolationTest extends TriggerFixture {
 
         assertThat(events.stream().map(event -> event.mapping().uuid()).distinct()).hasSize(30);
         assertThat(events).hasSizeGreaterThan(37);
+    }
+
+    @Test
+    void aMappingThatHasDroppedItsRecordsReadsThemAsSoonAsItHasItsTurn() {
+        createTable(1);
+        stall(1, 2_500);
+        List<Long> startMillis = new ArrayList<>();
+        function =
+                _ -> {
+                    startMillis.add(cluster.nowMillis);
+                    return SUCCESS;
+                };
+
+        pass(30);
+
+        assertThat(startMillis).hasSizeGreaterThan(10);
+        for (int i = 1; i < startMillis.size(); i++) {
+            assertThat(startMillis.get(i) - startMillis.get(i - 1))
+                    .as("from call %d to the next, which takes 2,500 ms", i)
+                    .isLessThan(2_700);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.core.operations.streams.GetShardIteratorRequest;
 import dev.stator.core.operations.streams.StreamPositions;
 import dev.stator.core.operations.tables.DeleteTableRequest;
@@ -165,6 +166,84 @@ class TriggerOrderTest extends TriggerFixture {
 
         assertThat(received()).containsExactly(1);
         assertThat(givenUp()).containsExactlyInAnyOrderElementsOf(range(2, 11));
+    }
+
+    /** Nothing else wakes the other shard: its lane is full, or has given its memory away. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 20_000})
+    void aBacklogThatBecomesTooOldDuringAnotherShardsCallGoesToTheDestination(int bytes) {
+        settings.ageSeconds = 60;
+        memoryBytes = 1 << 20;
+        recordBytes = bytes;
+        callMillis = event -> event.numbers().contains(1) ? 70_000L : 5L;
+        createTable(2);
+        create(ID);
+        start();
+        put(1);
+        pass(3);
+        put(300);
+        pass(75);
+
+        assertThat(received()).containsExactly(1);
+        assertThat(givenUp()).containsExactlyInAnyOrderElementsOf(range(2, 301));
+    }
+
+    @Test
+    void aTurnThatIsKeptWhileRecordsAreReadAgainEndsWithinTheLease() {
+        memoryBytes = 1 << 20;
+        recordBytes = 20_000;
+        callMillis = _ -> events.size() == 1 ? 10_000L : 5L;
+        createTable(2);
+        create(ID);
+        Host first = start();
+        observer =
+                new Observer() {
+                    @Override
+                    public void ended(Event event) {
+                        if (events.size() == 1) {
+                            first.after(0, () -> first.freeze(true));
+                        }
+                    }
+                };
+        put(1);
+        pass(3);
+        range(2, 301).forEach(_ -> put("k1")); // This key is in the other shard.
+        pass(10);
+        start();
+        pass(20);
+        assertThat(received()).containsAll(range(1, 301));
+        events.clear();
+
+        first.freeze(false);
+        pass(1);
+
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aProcessThatNeverOpensAShardPassesItsRetriesOn() {
+        settings.retries = 2;
+        function = _ -> FAILURE;
+        callMillis = _ -> 5_000L;
+        createTable(1);
+        create(ID);
+        put(1);
+        Host first = start();
+        pass(8);
+        first.stop();
+        pass(5);
+        Host second = start();
+        second.misses = request -> request instanceof DescribeStreamRequest;
+        pass(5);
+        assertThat(second.consumer.status()).hasSize(1);
+        assertThat(events).hasSize(2);
+
+        second.stop();
+        start();
+        pass(30);
+
+        assertThat(received()).containsExactly(1, 1, 1);
+        assertThat(givenUp()).containsExactly(1);
     }
 
     @Test
