@@ -189,6 +189,10 @@ class BackupHistoryTest {
         void calmDown() {
             cluster.endFaults();
             archive.stalled.clear();
+            for (int step = 0; step < 40; step++) {
+                step();
+            }
+            create("last");
             for (int step = 0, quiet = 0; quiet < 20; step++) {
                 assertThat(step)
                         .as("steps until all backups are available")

@@ -61,7 +61,7 @@ public final class ArchivedCluster {
         world.run(500);
         source = world.store.table(ACCOUNT, SOURCE).orElseThrow().table();
         noFaults = world.faults;
-        world.faults = seed % 3 == 0 ? noFaults : new Faults(3, 5, 10, seed % 3 == 1 ? 20 : 120);
+        world.faults = seed % 3 == 0 ? noFaults : new Faults(3, 5, 10, seed % 3 == 1 ? 20 : 40);
     }
 
     public ScriptedNode leader() {
