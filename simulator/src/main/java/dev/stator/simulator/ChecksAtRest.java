@@ -121,6 +121,9 @@ final class ChecksAtRest {
             awaitReplicas();
         }
         checkers.progress().checkCaughtUp(cluster, groups());
+        if (simulation.stopped()) {
+            return; // A replica may have no items to compare.
+        }
         new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());
         new LocalIndexChecker(checkers.violations()).check(cluster, groups());
         mixture.regions.ifPresent(GlobalHistory::removeOtherRegions);

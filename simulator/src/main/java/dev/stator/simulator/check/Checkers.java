@@ -2,6 +2,7 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
@@ -160,9 +161,10 @@ public final class Checkers implements ClusterObserver {
     }
 
     /** A request that a router got at this time has failed for want of service. */
-    public void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
-        progress.requestFailed(kind, calledNanos, error.message());
-        grayFailure.ifPresent(it -> it.requestFailed(router, kind, calledNanos, error));
+    public void requestFailed(
+            SimulatedNode router, Operation operation, long calledNanos, ApiError error) {
+        progress.requestFailed(operation.wireName(), calledNanos, error.message());
+        grayFailure.ifPresent(it -> it.requestFailed(router, operation, calledNanos, error));
     }
 
     public IndexChecker indexes() {

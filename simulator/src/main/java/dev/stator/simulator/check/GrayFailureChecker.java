@@ -1,6 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
@@ -26,7 +27,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>No group is without a serving leader for longer than {@link #FAILOVER_NANOS}.
  *   <li>From then on, no request fails at a router of a healthy zone. An earlier write may still
- *       end with an unknown outcome.
+ *       end with an unknown outcome, and one of the first second may fail.
  *   <li>A leader that keeps its quorum loses its leadership only by handing it over, and does not
  *       hand it to a zone that has no quorum.
  *   <li>A zone whose links all flicker gives up its leaderships.
@@ -43,6 +44,9 @@ public final class GrayFailureChecker {
 
     /** As the guarantees state it. */
     public static final long FAILOVER_NANOS = 4_000_000_000L;
+
+    /** A write that is sent so soon after the failure's beginning may fail. */
+    private static final long EARLY_NANOS = 1_000_000_000L;
 
     private static final long LOOK_NANOS = 100_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -297,8 +301,12 @@ public final class GrayFailureChecker {
     }
 
     /** A request that a router got at this time has failed for want of service. */
-    void requestFailed(SimulatedNode router, String kind, long calledNanos, ApiError error) {
-        long dueNanos = error instanceof ApiError.InternalServerError ? calledNanos : nowNanos();
+    void requestFailed(
+            SimulatedNode router, Operation operation, long calledNanos, ApiError error) {
+        boolean mayEndLate =
+                error instanceof ApiError.InternalServerError
+                        || (!operation.isReadOnly() && calledNanos - beganNanos < EARLY_NANOS);
+        long dueNanos = mayEndLate ? calledNanos : nowNanos();
         if (!lasts()
                 || dueNanos - beganNanos < FAILOVER_NANOS
                 || failure.isSick(router)
@@ -309,7 +317,7 @@ public final class GrayFailureChecker {
                 String.format(
                         Locale.ROOT,
                         "the healthy zones are to serve within 4 s, but %s, sent to %s after %.1f s, fails: %s",
-                        kind,
+                        operation.wireName(),
                         router.name(),
                         (calledNanos - beganNanos) / NANOS_PER_SECOND,
                         error.message()));

@@ -4,6 +4,7 @@ import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.OnDemandThroughput;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.ReplicaUpdate;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnValue;
@@ -239,12 +240,7 @@ final class Clients {
                             || error instanceof ApiError.TransactionCanceled) {
                         sent.forEach(region.replica::refused);
                     } else if (hadTable && region.keepsTable()) {
-                        checkFailure(
-                                region,
-                                router,
-                                request.operation() + " in " + region.name,
-                                calledNanos,
-                                error);
+                        checkFailure(region, router, request.operation(), calledNanos, error);
                     }
                     ended.run();
                 });
@@ -257,16 +253,23 @@ final class Clients {
 
     /** Only the region's own faults excuse a failure; no other region and no link does. */
     private void checkFailure(
-            Region region, SimulatedNode router, String request, long calledNanos, ApiError error) {
+            Region region,
+            SimulatedNode router,
+            Operation operation,
+            long calledNanos,
+            ApiError error) {
         switch (error) {
             case ApiError.TransactionConflict _ -> {}
             case ApiError.ServiceUnavailable(String message)
                     when message.contains(Messages.AHEAD_OF_THE_CLOCK)
                             && region.aheadMillisMax() > TimeUnit.MINUTES.toMillis(1) -> {}
             case ApiError.ServiceUnavailable _, ApiError.InternalServerError _ ->
-                    region.checkers().requestFailed(router, request, calledNanos, error);
+                    region.checkers().requestFailed(router, operation, calledNanos, error);
             case ApiError.ResourceNotFound _ when !region.leasesHold() -> {}
-            default -> violations.add(Property.ANSWERS, request + " was answered with " + error);
+            default ->
+                    violations.add(
+                            Property.ANSWERS,
+                            operation + " in " + region.name + " was answered with " + error);
         }
     }
 

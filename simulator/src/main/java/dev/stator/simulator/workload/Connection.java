@@ -178,11 +178,13 @@ final class Connection {
                 }
 
                 case ApiError.ServiceUnavailable _ -> {
-                    workload.checkers().requestFailed(router, kind, calledNanos, error);
+                    workload.checkers()
+                            .requestFailed(router, request.operation(), calledNanos, error);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());
                 }
                 case ApiError.InternalServerError _ -> {
-                    workload.checkers().requestFailed(router, kind, calledNanos, error);
+                    workload.checkers()
+                            .requestFailed(router, request.operation(), calledNanos, error);
                     end(Tally.End.UNKNOWN, new End.Unknown());
                 }
                 default -> {
