@@ -5,6 +5,7 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.Promises.Moment;
@@ -74,9 +75,21 @@ final class ClaimChecker {
             throw new BrokenPromise(
                     Property.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
         }
+        acceptUncoveredLosses();
         List<Loss> losses = api.losses();
         if (!losses.isEmpty()) {
             throw new BrokenPromise(Property.LOSSES, "a false alarm: " + losses);
+        }
+    }
+
+    /** The loss of an epoch with slow clocks shows only where a later epoch has a gap. */
+    void acceptUncoveredLosses() {
+        if (site.hasMovedWhileBehind) {
+            api.losses().stream()
+                    .filter(loss ->
+                            loss.kind() == LossKind.WINDOW
+                                    && loss.detail().endsWith(ArchivedMoments.WRONG_CLOCK))
+                    .forEach(site::accept);
         }
     }
 

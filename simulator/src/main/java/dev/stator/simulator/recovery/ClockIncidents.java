@@ -49,9 +49,6 @@ final class ClockIncidents {
     private final ClaimChecker claims;
     private final Restores restores;
 
-    /** That loses an epoch. Its loss shows only where a later epoch has a gap. */
-    private boolean hasMovedWhileBehind;
-
     ClockIncidents(Site site) {
         this.site = site;
         this.api = site.api;
@@ -159,7 +156,7 @@ final class ClockIncidents {
                                             : SET_BACK_MAX)
                                     .toMillis());
         } else {
-            hasMovedWhileBehind |= !keepsPlace;
+            site.hasMovedWhileBehind |= !keepsPlace;
             site.promises.moments.clear();
             api.losses().stream()
                     .filter(loss -> loss.kind() == LossKind.WINDOW)
@@ -243,12 +240,6 @@ final class ClockIncidents {
                         && restores.failureOf(moment)
                                 .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
                                 .isPresent());
-        if (hasMovedWhileBehind) {
-            api.losses().stream()
-                    .filter(loss ->
-                            loss.kind() == LossKind.WINDOW
-                                    && loss.detail().endsWith(ArchivedMoments.WRONG_CLOCK))
-                    .forEach(site::accept);
-        }
+        claims.acceptUncoveredLosses();
     }
 }

@@ -49,6 +49,9 @@ final class Site {
     final Promises promises = new Promises();
     final Writer writer;
 
+    /** Whether an epoch was begun and left while all clocks were behind. */
+    boolean hasMovedWhileBehind;
+
     private final String name;
     private SimulatedArchive archive;
     private boolean isUp;
