@@ -141,6 +141,17 @@ final class ClaimChecker {
         return lost;
     }
 
+    void checkWrongClockIsReported(Moment lost) {
+        boolean isFound =
+                api
+                        .await("the archive's findings", () -> api.archive().status())
+                        .findings()
+                        .stream()
+                        .anyMatch(
+                                finding -> finding.kind() == ArchiveStatus.Finding.Kind.LATE_WRITE);
+        var _ = reported(lost + " is lost to a wrong clock", isFound || lost.isAmong(api.losses()));
+    }
+
     private static String reported(String loss, boolean isReported) {
         if (!isReported) {
             throw new BrokenPromise(Property.LOSSES, "health does not report that " + loss);

@@ -233,13 +233,17 @@ final class ClockIncidents {
         }
     }
 
-    /** The moments from one on may be refused for the clock. */
+    /** The moments from one on may be refused for the clock, if health tells of that. */
     private void release(long fromMillis) {
-        site.promises.moments.removeIf(moment ->
-                moment.millis() >= fromMillis - MARGIN.toMillis()
-                        && restores.failureOf(moment)
-                                .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
-                                .isPresent());
+        for (Moment moment : List.copyOf(site.promises.moments)) {
+            if (moment.millis() >= fromMillis - MARGIN.toMillis()
+                    && restores.failureOf(moment)
+                            .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
+                            .isPresent()) {
+                claims.checkWrongClockIsReported(moment);
+                site.promises.moments.remove(moment);
+            }
+        }
         claims.acceptUncoveredLosses();
     }
 }

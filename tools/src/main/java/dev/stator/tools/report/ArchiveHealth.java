@@ -3,6 +3,7 @@ package dev.stator.tools.report;
 import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.ArchiveFinding;
 import dev.stator.model.admin.ArchiveCall.ArchiveState;
+import dev.stator.model.admin.ArchiveCall.ArchivedTable;
 import dev.stator.model.admin.ArchiveCall.RestoreWindow;
 import dev.stator.model.admin.ArchiveCall.SpoolStatus;
 import dev.stator.model.admin.ArchiveCall.SpoolingNode;
@@ -77,11 +78,23 @@ record ArchiveHealth(Archive archive) {
         } else if (without > 0) {
             summary += "; tables without a recovery window yet: " + without;
         }
-        return summary + LossTable.of(archive).summary() + copy() + newEpoch();
+        return summary + LossTable.of(archive).summary() + wrongClock() + copy() + newEpoch();
     }
 
     boolean isMissing() {
         return archive.state() == ArchiveState.NONE;
+    }
+
+    /** A window that has lost its beginning to a clock shows no gap. */
+    private String wrongClock() {
+        long days = archive.tables().stream().mapToLong(ArchivedTable::days).max().orElse(0);
+        return archive.findings().reversed().stream()
+                .filter(finding ->
+                        finding.kind().equals("LATE_WRITE")
+                                && isNews(finding.found(), Duration.ofDays(days)))
+                .findFirst()
+                .map(finding -> "; a wrong clock has cost restore points at " + finding.found())
+                .orElse("");
     }
 
     private String copy() {

@@ -68,6 +68,24 @@ class ArchiveTableTest {
     }
 
     @Test
+    void aWrongClockIsNamedInTheHealthyLineForTheLongestRecoveryPeriod() {
+        String answer =
+                """
+                {"State":"OPEN","Now":"%s","Tables":[{"Table":"","Days":7}],"Findings":[
+                 {"Kind":"LATE_WRITE","Open":false,"Found":"2026-01-01T08:00:00Z","Detail":"a gap"}]}
+                """;
+        ArchiveHealth within =
+                new ArchiveHealth(Answers.archive(answer.replace("%s", "2026-01-08T07:00:00Z")));
+        ArchiveHealth after =
+                new ArchiveHealth(Answers.archive(answer.replace("%s", "2026-01-08T09:00:00Z")));
+
+        assertThat(within.problems()).isEmpty();
+        assertThat(within.summary())
+                .isEqualTo("; a wrong clock has cost restore points at 2026-01-01T08:00:00Z");
+        assertThat(after.summary()).isEmpty();
+    }
+
+    @Test
     void aClusterWithoutAnArchiveIsToldTheKey() {
         assertThat(ArchiveTable.of(Answers.archive("{\"State\":\"NONE\"}")))
                 .contains("lacks the key 'archive'");
