@@ -140,12 +140,13 @@ final class ClockIncidents {
             site.stop();
         }
         setClocks(site.cluster.nodes(), Duration.ZERO);
+        boolean movesOn = stops && random.nextInt(3) == 0;
         // A new table or epoch has no earlier time that the slow clocks could contradict.
         List<Table> tables = site.promises.tables;
-        (keepsPlace ? List.of(tables.getLast()) : tables)
+        (keepsPlace && !movesOn ? List.of(tables.getLast()) : tables)
                 .forEach(table -> table.writes().excuse(0, api.nowMillis() + NOTICED_MILLIS));
         if (stops) {
-            site.restart(random.nextInt(3) == 0 ? right.at(site.newName("place")) : right);
+            site.restart(movesOn ? right.at(site.newName("place")) : right);
         }
         resume(new Operator(false, 0), times);
         if (keepsPlace && site.archive().keeping().equals(right)) {
