@@ -33,6 +33,9 @@ final class PeerLink {
     /** A link flickers while it has broken twice within this time. */
     static final long FLICKER_NANOS = 10_000_000_000L;
 
+    /** An answer that so many later heartbeats have left before shows a stall of about a lease. */
+    static final int STALLED_HEARTBEATS = 5;
+
     final NodeId node;
 
     /** Of the entries of all groups that were sent to the peer, and are not confirmed yet. */
@@ -66,7 +69,9 @@ final class PeerLink {
     /** Whether the peer's present run has answered. What was sent before its start is no loss. */
     private boolean hasAnswered;
 
-    /** When answers last showed that heartbeats or answers before them were lost, up to twice. */
+    private boolean wasStalled;
+
+    /** When answers last showed that the link had lost messages or had stalled, up to twice. */
     private int breaks;
 
     private long lastBreakNanos;
@@ -152,7 +157,6 @@ final class PeerLink {
         return missed > MISSED_MAX || nextSequence <= deafUntilSequence;
     }
 
-    /** A connection delivers in order, so only a lost connection counts, and no pause or load. */
     boolean flickers(long nowNanos) {
         return breaks == 2 && nowNanos - earlierBreakNanos < FLICKER_NANOS;
     }
@@ -281,13 +285,10 @@ final class PeerLink {
     void takeAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
         long sequence = answer.sequence();
         drop(ceded, sequence);
-        if (hasAnswered && sequence > answeredSequence + 1) {
-            breaks = Math.min(breaks + 1, 2);
-            earlierBreakNanos = lastBreakNanos;
-            lastBreakNanos = nowNanos;
+        if (sequence > answeredSequence) {
+            countBreak(sequence, nowNanos);
+            answeredSequence = sequence;
         }
-        hasAnswered = true;
-        answeredSequence = Math.max(answeredSequence, sequence);
         lastAnswerSeen = Math.max(lastAnswerSeen, answer.number());
         boolean remembered =
                 sequence < nextSequence && sequence >= nextSequence - HEARTBEATS_REMEMBERED;
@@ -302,6 +303,18 @@ final class PeerLink {
                 leaseUntilNanos = until;
             }
         }
+    }
+
+    /** A stall is measured in heartbeats that were sent, so a pause of this node is none. */
+    private void countBreak(long sequence, long nowNanos) {
+        boolean isStalled = nextSequence - 1 - sequence >= STALLED_HEARTBEATS;
+        if (hasAnswered && (sequence > answeredSequence + 1 || (isStalled && !wasStalled))) {
+            breaks = Math.min(breaks + 1, 2);
+            earlierBreakNanos = lastBreakNanos;
+            lastBreakNanos = nowNanos;
+        }
+        wasStalled = isStalled;
+        hasAnswered = true;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,22 @@ class LeasesTest {
 
         assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS - 1)).isTrue();
         assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 20, false", "2, 5, false", "2, 6, true"})
+    void aLinkFlickersIfItStallsTwiceForALease(int stalls, int heartbeats, boolean flickers) {
+        Leases leader = leases(LEADER, 1);
+        Leases follower = leases(FOLLOWER, 1);
+        take(leader, beat(leader, follower));
+        for (int i = 0; i < stalls; i++) {
+            Stream.generate(() -> beat(leader, follower))
+                    .limit(heartbeats)
+                    .toList()
+                    .forEach(held -> take(leader, held));
+        }
+
+        assertThat(leader.flickers(FOLLOWER, now)).isEqualTo(flickers);
     }
 
     @Test

@@ -120,6 +120,34 @@ class GrayFailureTest extends CalmCluster {
         assertThat(leaders()).isEqualTo(after);
     }
 
+    /** The node always has a quorum, and no connection closes. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_300, 1_500, 3_000})
+    void leadershipsLeaveANodeWhoseLinksStallInTurn(int turnMillis) {
+        createTable(4);
+        SimulatedNode sick = cluster.nodes().getFirst();
+        assertThat(leaders().values()).map(Ballot::owner).contains(sick.id());
+        stallInTurn(sick, turnMillis * MILLIS, 3);
+        simulation.runFor(SECOND);
+        SortedMap<GroupId, Ballot> after = leaders();
+        failures.clear();
+
+        stallInTurn(sick, turnMillis * MILLIS, 5);
+
+        assertThat(after.values()).map(Ballot::owner).doesNotContain(sick.id());
+        assertThat(leaders()).isEqualTo(after);
+        assertThat(failures).isEmpty();
+    }
+
+    private void stallInTurn(SimulatedNode sick, long turnNanos, int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            for (SimulatedNode other : others(sick)) {
+                cluster.network().stall(sick.id(), other.id(), turnNanos);
+                writeFor(turnNanos, others(sick));
+            }
+        }
+    }
+
     private void flickerFor(long nanos, SimulatedNode node) {
         for (long end = simulation.nowNanos() + nanos; simulation.nowNanos() < end; ) {
             SimulatedNetwork.Cut cut = cut(node, CUT_OFF);

@@ -13,9 +13,11 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.identity.RunHistory;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +81,7 @@ public final class SimulatedNetwork {
     private final Set<Cut> cuts = new LinkedHashSet<>();
     private final Set<Sieve> sieves = new LinkedHashSet<>();
     private final Map<Link, Traffic> traffic = new HashMap<>();
+    private final Map<Link, List<Runnable>> stalls = new HashMap<>();
     private final long leaseNanos;
     private NetworkConditions conditions;
     private long sent;
@@ -172,6 +175,20 @@ public final class SimulatedNetwork {
         return sieve;
     }
 
+    /** Holds the messages between two nodes for a time, and then delivers them in order. */
+    public void stall(NodeId one, NodeId other, long nanos) {
+        for (Link link : List.of(new Link(one, other), new Link(other, one))) {
+            List<Runnable> held = new ArrayList<>();
+            stalls.put(link, held);
+            simulation.after(
+                    nanos,
+                    () -> {
+                        stalls.remove(link, held);
+                        held.forEach(Runnable::run);
+                    });
+        }
+    }
+
     /** Messages are carried as usual again, but for what is cut. */
     public void calm() {
         conditions = usual.network();
@@ -217,6 +234,12 @@ public final class SimulatedNetwork {
         }
         long lateNanos = 0;
         Link link = new Link(from, to);
+        List<Runnable> held = stalls.get(link);
+        if (held != null) {
+            RunHistory sender = runOf(from);
+            held.add(() -> receiver.deliver(envelope, sender));
+            return;
+        }
         for (Sieve sieve : sieves) {
             if (sieve.catches(link, envelope.message())) {
                 if (sieve.lateNanos == 0) {

@@ -15,7 +15,7 @@ public final class LeadershipReturn {
     /** The most hand-overs per call. Each leaves its group without a leader for a moment. */
     static final int RETURNS_MAX = 4;
 
-    /** The pause before another attempt, if the first member declined to lead. */
+    /** The pause before another attempt, if the first member has declined or failed again. */
     static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Map<GroupId, Long> returned = new HashMap<>();
