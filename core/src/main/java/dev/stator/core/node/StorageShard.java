@@ -434,18 +434,18 @@ public final class StorageShard {
 
     /**
      * Returns whether the shard has a replica of the group without a leader. A new group needs
-     * none.
+     * none, and a leader behind a broken link judges its groups itself.
      */
-    public boolean isLeaderless(GroupId id, Predicate<NodeId> isSilent, long now) {
+    public boolean isLeaderless(
+            GroupId id, Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed, long now) {
         HostedReplica replica = replicas.find(id);
         if (replica == null) {
             return false;
         }
         ReplicationGroup group = replica.group();
-        boolean isLed =
-                group.hearsLeader(now)
-                        && (group.leads() || !isSilent.test(group.leaderBallot().owner()));
-        return !isLed && group.lastLsn() > 0;
+        NodeId leader = group.leaderBallot().owner();
+        boolean isLed = group.hearsLeader(now) && (group.leads() || !isSilent.test(leader));
+        return !isLed && !isRelayed.test(leader) && group.lastLsn() > 0;
     }
 
     /** Returns the status of the group's replica, if the shard has one. */

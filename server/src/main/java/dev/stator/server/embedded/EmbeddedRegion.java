@@ -181,7 +181,8 @@ final class EmbeddedRegion {
                         id ->
                                 nodes().stream()
                                         .anyMatch(node ->
-                                                node.nodeId().equals(id) && node.isRunning()));
+                                                node.nodeId().equals(id) && node.isRunning()),
+                        _ -> false);
         health =
                 new HealthWatch(
                         plan.name().map(name -> "the region " + name).orElse("this process"),

@@ -14,8 +14,10 @@ import java.util.function.Supplier;
  * Tells which nodes the cluster has, and which of them this process hears. It is thread-safe.
  *
  * @param hears is also true for the running nodes of this process
+ * @param isRelayed whether a node answers through another one, while the link to it is broken
  */
-public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
+public record Hearing(
+        Supplier<NodeList> nodes, Predicate<NodeId> hears, Predicate<NodeId> isRelayed) {
     String name(NodeId node) {
         return nodes.get().find(node).map(ClusterNode::name).orElse(node.toString());
     }
@@ -50,6 +52,8 @@ public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
             return replica.serves();
         }
         Ballot ballot = replica.leaderBallot();
-        return !ballot.equals(Ballot.NONE) && hears.test(ballot.owner()) && hearsQuorumOf(replica);
+        return !ballot.equals(Ballot.NONE)
+                && (hears.test(ballot.owner()) || isRelayed.test(ballot.owner()))
+                && hearsQuorumOf(replica);
     }
 }

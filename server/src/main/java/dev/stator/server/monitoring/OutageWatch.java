@@ -94,7 +94,8 @@ public final class OutageWatch implements AutoCloseable {
             for (var shard :
                     health.nodes().stream()
                             .filter(NodeRuntime::isRunning)
-                            .flatMap(node -> node.leaderless(isSilent))
+                            .flatMap(
+                                    node -> node.leaderless(isSilent, health.hearing().isRelayed()))
                             .toList()) {
                 shard.await(ANSWER_MILLIS_MAX).forEach(lacks -> all.accept(lacks ? 1 : 0));
             }

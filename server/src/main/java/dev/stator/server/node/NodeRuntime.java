@@ -289,8 +289,9 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     /** Asks each shard how many of its replicas have no leader. */
-    public Stream<ReplicaWalk<Boolean>> leaderless(Predicate<NodeId> isSilent) {
-        return shards.stream().map(shard -> shard.leaderless(isSilent));
+    public Stream<ReplicaWalk<Boolean>> leaderless(
+            Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed) {
+        return shards.stream().map(shard -> shard.leaderless(isSilent, isRelayed));
     }
 
     /** Returns the node's status, or empty if the node has stopped or does not answer in time. */

@@ -471,7 +471,8 @@ final class NodeProcess implements RunningServer {
         Hearing hearing =
                 new Hearing(
                         nodes::present,
-                        other -> other.equals(runtime.nodeId()) || silentNodes.hears(other));
+                        other -> other.equals(runtime.nodeId()) || silentNodes.hears(other),
+                        other -> relaying.filter(paths -> paths.isRelayed(other)).isPresent());
         HealthWatch health =
                 new HealthWatch(
                         "node '%s'".formatted(config.name()),

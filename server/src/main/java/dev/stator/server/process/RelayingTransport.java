@@ -116,6 +116,10 @@ final class RelayingTransport implements Transport {
         relay.greeted(node, isAdmitted);
     }
 
+    boolean isRelayed(NodeId node) {
+        return paths.isRelayed(node);
+    }
+
     /** Tells the routers that the direct link to a node has failed, unless they do not use it. */
     void linkLost(NodeId node) {
         if (!paths.isRelayed(node)) {

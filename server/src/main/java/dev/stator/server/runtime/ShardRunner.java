@@ -318,8 +318,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     /** Tells of each replica whether it lacks a leader. */
-    public ReplicaWalk<Boolean> leaderless(Predicate<NodeId> isSilent) {
-        Function<GroupId, Boolean> lacks = id -> shard.isLeaderless(id, isSilent, loop.nowNanos());
+    public ReplicaWalk<Boolean> leaderless(
+            Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed) {
+        Function<GroupId, Boolean> lacks =
+                id -> shard.isLeaderless(id, isSilent, isRelayed, loop.nowNanos());
         return new ReplicaWalk<>(loop::execute, shard, ids -> ids.stream().map(lacks).toList());
     }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,9 +44,19 @@ class ReplicaCausesTest {
         return new NodeId(7, node);
     }
 
-    @SuppressWarnings("NullAway") // The alarms read none of the parts that are null.
     private static ReplicaStatus replica(
             int group, boolean serves, boolean whole, IntPredicate lags) {
+        return replica(group, true, Ballot.NONE, serves, whole, lags);
+    }
+
+    @SuppressWarnings("NullAway") // The alarms read none of the parts that are null.
+    private static ReplicaStatus replica(
+            int group,
+            boolean leads,
+            Ballot ballot,
+            boolean serves,
+            boolean whole,
+            IntPredicate lags) {
         List<Member> members =
                 IntStream.range(0, NODES)
                         .mapToObj(i ->
@@ -57,9 +68,9 @@ class ReplicaCausesTest {
                         .toList();
         return new ReplicaStatus(
                 new GroupId(group),
-                true,
+                leads,
                 serves,
-                Ballot.NONE,
+                ballot,
                 0,
                 0,
                 0,
@@ -97,6 +108,17 @@ class ReplicaCausesTest {
         return new ReplicaCauses("n0", id(0), replicas, hearing).addTo(MetricAlarms.of(all));
     }
 
+    @Test
+    void aLeaderThatAnswersThroughARelayIsALeader() {
+        ReplicaStatus follower = replica(1, false, new Ballot(1, id(1)), false, true, _ -> false);
+        Predicate<NodeId> isLeader = id(1)::equals;
+
+        assertThat(new Hearing(() -> ALL, isLeader.negate(), isLeader).hasLeader(follower))
+                .isTrue();
+        assertThat(new Hearing(() -> ALL, isLeader.negate(), _ -> false).hasLeader(follower))
+                .isFalse();
+    }
+
     /** Returns the alarms that fire within ten minutes. */
     private static Set<String> fired(IntFunction<Scene> scenes) {
         AlarmBook book = new AlarmBook();
@@ -104,7 +126,9 @@ class ReplicaCausesTest {
         List<Condition> reading = List.of();
         for (int second = 0; second < 600; second++) {
             Scene scene = scenes.apply(second);
-            Hearing hearing = new Hearing(() -> ALL, node -> !scene.isAway.test((int) node.low()));
+            Hearing hearing =
+                    new Hearing(
+                            () -> ALL, node -> !scene.isAway.test((int) node.low()), _ -> false);
             if (second % 10 == 0) {
                 reading = read(scene.replicas, hearing);
             }
