@@ -214,6 +214,7 @@ public final class Main implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
+        System.setProperty("slf4j.internal.verbosity", "ERROR"); // A history has no log.
         System.exit(commandLine().execute(args));
     }
 
@@ -269,6 +270,12 @@ public final class Main implements Callable<Integer> {
             throw wrong(
                     "--seconds and --strikes must not be negative, --clients and --jobs at least"
                             + " 1.");
+        }
+        if (minutes != null && minutes < 1) {
+            throw wrong("--minutes must be at least 1.");
+        }
+        if (seed != null && seeds != null) {
+            throw wrong("--seed and --seeds exclude each other.");
         }
         if (incident != null && !IncidentNames.all().contains(incident)) {
             throw wrong("--incident knows no '" + incident + "'.");
@@ -364,6 +371,9 @@ public final class Main implements Callable<Integer> {
             try {
                 long first = Long.parseLong(dots < 0 ? given : given.substring(0, dots));
                 long last = dots < 0 ? first : Long.parseLong(given.substring(dots + 2));
+                if (last < first) {
+                    throw wrong("--seeds " + given + " has no seed.");
+                }
                 return new Range(first, minutes == null ? last : Long.MAX_VALUE);
             } catch (NumberFormatException e) {
                 throw wrong("--seeds must be like 1..100, not '" + given + "'.");

@@ -134,8 +134,11 @@ class MainTest {
         assertThat(run("--seeds", "many")).isEqualTo(2);
         assertThat(run("--seed", "1", "--faults", "gremlins")).isEqualTo(2);
         assertThat(run("--seed", "1", "--clients", "0")).isEqualTo(2);
+        assertThat(run("--seeds", "5..1")).isEqualTo(2);
+        assertThat(run("--minutes", "0")).isEqualTo(2);
+        assertThat(run("--seed", "1", "--seeds", "1..2")).isEqualTo(2);
         assertThat(err.toString().lines())
-                .hasSize(4)
+                .hasSize(7)
                 .anyMatch(line -> line.contains("One of --seed, --seeds and --minutes is needed."))
                 .anyMatch(line -> line.contains("'many'"))
                 .anyMatch(line -> line.contains("'gremlins'"));
