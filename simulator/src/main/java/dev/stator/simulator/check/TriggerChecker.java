@@ -3,6 +3,7 @@ package dev.stator.simulator.check;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.operations.api.StreamRecord;
+import dev.stator.core.operations.streams.StreamPositions;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
@@ -77,7 +78,8 @@ public final class TriggerChecker {
         }
     }
 
-    private record RecordName(ByteBuffer key, String sequenceNumber) {}
+    /** During an upgrade a record has two sequence numbers, with the same LSN. */
+    private record RecordName(ByteBuffer key, long lsn) {}
 
     /** An invocation by one run of a consumer. */
     public record Call(String run, Mapping mapping, List<Change> changes, long startNanos) {}
@@ -169,7 +171,8 @@ public final class TriggerChecker {
             byte[] storeKey, String sequenceNumber, StreamRecord.Images images) {
         long before = images.oldImage().map(ItemForm::writeId).orElse(0L);
         long after = images.newImage().map(ItemForm::writeId).orElse(0L);
-        RecordName record = new RecordName(ByteBuffer.wrap(storeKey), sequenceNumber);
+        RecordName record =
+                new RecordName(ByteBuffer.wrap(storeKey), StreamPositions.ofNumber(sequenceNumber));
         Change known = told.get(record);
         for (Change change :
                 known == null ? items.getOrDefault(record.key(), List.of()) : List.of(known)) {
