@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.recovery.Incident;
 import java.util.List;
@@ -65,7 +66,7 @@ class RecoveryHistoryTest {
 
     @Test
     void clocksThatJumpBeyondThePeriodOfATableExpireNothing() {
-        passes(3_000_053, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(1));
+        passes(14, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(1));
     }
 
     @Test
@@ -75,17 +76,12 @@ class RecoveryHistoryTest {
 
     @Test
     void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
-        passes(3_000_226, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
+        passes(36, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
     }
 
     @Test
-    void aNewEpochSoonAfterACorrectionGivesNoMomentBeforeItsBeginning() {
-        passes(3_000_283, beginningWith(Incident.RETENTION).withStrikesMax(2));
-    }
-
-    @Test
-    void clocksThatFallBehindAfterAPauseAndReturnLeaveNoMomentWithLaterWrites() {
-        passes(3_000_135, beginningWith(Incident.COPY_FIRST));
+    void aTenureWhoseClocksWereAheadGivesTheOriginalNoMomentsOfItsCopy() {
+        passes(483, RunOptions.DEFAULT.with(Feature.RECOVERY));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.stator.simulator.engine.EventCounts;
 import dev.stator.simulator.engine.RareEvent;
@@ -16,18 +17,19 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The histories of the build: a fixed set of seeds with everything that can go wrong, and seeds
- * that once found a bug. Any of them is replayed by {@code ./stator-simulator --seed N}; {@link
- * PlantedBugTest} has the mistakes that must be caught.
+ * that guard against a bug. A failure names the command that replays it; {@link PlantedBugTest} has
+ * the mistakes that must be caught.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
@@ -60,20 +62,41 @@ class SimulationTest {
         assertThat(DIGESTS.add(verdict.digest())).as("each seed has a history of its own").isTrue();
     }
 
-    /**
-     * What they found, when other faults came with them than now: 12 a log that was cut could not
-     * be recovered, and later that a replica which came back answered eventual reads before it had
-     * caught up; 17 entries that were proposed and never written; 22 MemDS was told of one table as
-     * if it were all; 23 a log replica never got its items where the clock of the leader showed
-     * less than zero; 27 LSNs that a leader gave away twice; 114 a member in need of a snapshot
-     * kept the others from leading; 100030 snapshots that nobody needed any more kept others from
-     * being sent, five seconds each.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {23, 114, 100030})
-    void seedsThatFoundABugPass(long seed) {
-        assertThat(seed).as("run by the other test").isGreaterThan(SEEDS);
-        var _ = pass(seed, RunOptions.DEFAULT.withOnly());
+    /** Each history fails with the bug that it names. */
+    static Stream<Arguments> guards() {
+        RunOptions few = SHORT.withClients(3);
+        return Stream.of(
+                arguments(
+                        "a start refuses records whose checkpoint went with a WAL segment",
+                        3,
+                        few.withFaults(List.of(Fault.CRASH))),
+                arguments(
+                        "a replica answers eventual reads before it has caught up",
+                        6,
+                        few.withFaultSeconds(40)
+                                .withFaults(List.of(Fault.CRASH, Fault.PARTITION, Fault.SIEVE))),
+                arguments(
+                        "MemDS is told of one table as if it were all",
+                        2,
+                        few.withFaults(List.of(Fault.CRASH, Fault.HUNT, Fault.STORM))),
+                arguments(
+                        "a log replica gets no items while its leader's clock is negative",
+                        6,
+                        few.with(Feature.MEMBERS).withFaults(List.of(Fault.CRASH, Fault.DAMAGE))),
+                arguments(
+                        "a leader refuses the LSNs of its lost proposals",
+                        15,
+                        SHORT.withFaults(List.of(Fault.PARTITION, Fault.HUNT, Fault.SIEVE))),
+                arguments(
+                        "a candidate that needs a snapshot keeps the others from leading",
+                        6,
+                        few.withFaults(List.of(Fault.CRASH, Fault.PARTITION, Fault.HUNT))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("guards")
+    void historiesThatShowABugPassWithoutIt(String bug, long seed, RunOptions options) {
+        var _ = pass(seed, options);
     }
 
     @Test
@@ -176,7 +199,6 @@ class SimulationTest {
                 .anyMatch(line -> line.startsWith("requests") && !line.contains("unknown"));
     }
 
-    /** The seed found that a short snapshot slowed writers for as long as a clock was negative. */
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
         RunOptions few =

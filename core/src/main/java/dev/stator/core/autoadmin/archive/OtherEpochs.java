@@ -341,7 +341,8 @@ final class OtherEpochs {
         return found.ends().stream()
                 .filter(end -> end.isOf(nodes))
                 .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
-                .max()
+                .reduce((_, later) ->
+                        later) // An earlier tenure may have had a clock that was ahead.
                 .orElse(0);
     }
 
