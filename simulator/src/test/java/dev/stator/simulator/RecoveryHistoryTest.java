@@ -70,8 +70,8 @@ class RecoveryHistoryTest {
     }
 
     @Test
-    void aTableThatWasTooLargeGetsAWindowAgainThoughItsBackupIsDatedAhead() {
-        passes(3_000_243, beginningWith(Incident.CLOCK_AHEAD));
+    void aTableThatWasCreatedWhileClocksWereAheadKeepsTheMomentsOfEarlierEpochs() {
+        passes(547, RunOptions.DEFAULT.with(Feature.RECOVERY));
     }
 
     @Test

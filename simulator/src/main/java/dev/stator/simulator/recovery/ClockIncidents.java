@@ -86,6 +86,12 @@ final class ClockIncidents {
             case 1 -> claims.replaceTable(() -> api.pass(wrongFor));
             default -> {}
         }
+        if (isAll && !isAhead) {
+            // A new table has no earlier time that the slow clocks could contradict.
+            site.promises.tables.stream()
+                    .filter(table -> !older.contains(table))
+                    .forEach(table -> table.writes().excuse(0, rightMillis + NOTICED_MILLIS));
+        }
         api.until("right clocks", () -> api.nowMillis() > rightMillis);
         site.writer.burst(Writer.BURST);
         times.add(api.nowMillis());

@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.archive.Windows.Stretch;
+import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.EpochCheck.Found;
 import dev.stator.core.autoadmin.context.EpochCheck.Missing;
@@ -185,12 +186,16 @@ public record EpochHistory(
         return all;
     }
 
-    /** Returns the first moment to which an archived table is promised to be restorable. */
-    public static long promisedMicros(TableDescriptor table, long nowMillis) {
+    /**
+     * Returns the first moment to which an archived table is promised to be restorable.
+     *
+     * @param nowMillis the time by which windows end
+     */
+    public static long promisedMicros(TableDescriptor table, long nowMillis, long wallMillis) {
         PointInTimeRecovery recovery = table.settings().recovery();
         return TimeUnit.MILLISECONDS.toMicros(
                 Math.max(
-                        table.identity().createdAtMillis(),
+                        AdminContext.pastMillis(table.identity().createdAtMillis(), wallMillis),
                         Math.min(
                                 nowMillis - TimeUnit.DAYS.toMillis(ArchivedTables.DAYS_MIN),
                                 recovery == null

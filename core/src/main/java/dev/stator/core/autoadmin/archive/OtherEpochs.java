@@ -411,7 +411,9 @@ final class OtherEpochs {
     long promisedMicros(TableId table) {
         return context.tables()
                 .find(table)
-                .map(known -> EpochHistory.promisedMicros(known.table(), nowMillis()))
+                .map(known ->
+                        EpochHistory.promisedMicros(
+                                known.table(), nowMillis(), context.wallMillis()))
                 .orElse(0L);
     }
 

@@ -140,7 +140,11 @@ public final class AdminContext {
 
     /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
     public long pastMillis(long millis) {
-        return TimeUnit.MILLISECONDS.toMicros(millis - wallMillis()) > Dating.SHORT_JUMP_MICROS
+        return pastMillis(millis, wallMillis());
+    }
+
+    public static long pastMillis(long millis, long wallMillis) {
+        return TimeUnit.MILLISECONDS.toMicros(millis - wallMillis) > Dating.SHORT_JUMP_MICROS
                 ? 0
                 : millis;
     }

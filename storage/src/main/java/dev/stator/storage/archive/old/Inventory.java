@@ -119,8 +119,13 @@ public final class Inventory {
      * has accepted that.
      */
     public boolean isDamaged(TableRecord record) {
-        long fromMicros = EpochHistory.promisedMicros(record.table(), view.writtenMillis());
+        long fromMicros = promisedMicros(record);
         return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= fromMicros);
+    }
+
+    private long promisedMicros(TableRecord record) {
+        long writtenMillis = view.writtenMillis();
+        return EpochHistory.promisedMicros(record.table(), writtenMillis, writtenMillis);
     }
 
     /**
@@ -397,7 +402,7 @@ public final class Inventory {
         EpochHistory all = new EpochHistory(history().record(), history().places(), ended);
         Optional<Window> present =
                 Optional.ofNullable(histories.get(record.id())).flatMap(table -> table.window(0));
-        long fromMicros = EpochHistory.promisedMicros(record.table(), view.writtenMillis());
+        long fromMicros = promisedMicros(record);
         return all.record().earlier().stream()
                 .flatMap(earlier -> all.losses(earlier, record.id(), present, fromMicros).stream())
                 .toList();
