@@ -193,6 +193,29 @@ class PinnedMomentsTest {
     }
 
     @Test
+    void aTableThatWasTooLargeGetsAWindowAgainThoughItsPinIsDatedAhead() throws IOException {
+        log.fill(0, 20, 1000);
+        archive.jump(40 * DAY);
+        archive.upload(0, log.put(0, "ahead"), log.laterMark());
+        var _ = pinNow();
+        archive.jump(-40 * DAY);
+        archive.confirmClock();
+        archive.upload(0, log.laterMark());
+        archive.drain();
+        assertThat(log.fill(0, 600, 1000).moments().givenUp()).containsExactly(log.table);
+
+        archive.options = archive.options.withSizeBoundBytes(10 * BOUND_BYTES);
+        archive.succeed();
+        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        archive.upload(0, log.base(log.put(1, "a")));
+        archive.upload(0, log.laterMark());
+        archive.drain();
+
+        assertThat(log.window().contains(archive.nowMicros)).isTrue();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a");
+    }
+
+    @Test
     void aTableThatOutgrowsTheBoundLosesItsWindowAndKeepsItsPin() throws IOException {
         log.fill(0, 20, 1000);
         Pin pin = pinNow();
