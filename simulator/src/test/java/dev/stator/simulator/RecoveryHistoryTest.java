@@ -76,7 +76,7 @@ class RecoveryHistoryTest {
 
     @Test
     void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
-        passes(36, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
+        passes(85, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
     }
 
     @Test
