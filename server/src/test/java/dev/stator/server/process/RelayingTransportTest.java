@@ -37,6 +37,9 @@ class RelayingTransportTest {
     RelayingTransportTest() {
         transport.know(
                 List.of(new ClusterNode(A, "a"), new ClusterNode(B, "b"), new ClusterNode(C, "c")));
+        transport.tick(); // It learns the feature level, and probes.
+        sent.clear();
+        undelivered.clear();
     }
 
     private void sendDirectly(Envelope envelope) {

@@ -1,6 +1,5 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.RequestPort;
 import dev.stator.core.operations.ApiRequest;
@@ -8,6 +7,7 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.StreamRecord;
 import dev.stator.core.operations.context.Peers;
 import dev.stator.core.operations.items.DeleteItemRequest;
+import dev.stator.core.operations.items.UpdateItemRequest;
 import dev.stator.core.triggers.FunctionPort;
 import dev.stator.core.triggers.FunctionPort.Invocation;
 import dev.stator.core.triggers.Mapping;
