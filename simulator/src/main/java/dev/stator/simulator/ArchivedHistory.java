@@ -11,6 +11,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -181,7 +182,7 @@ final class ArchivedHistory {
             if (hasCause(finding)) {
                 simulation.happened(RareEvent.ARCHIVE_FINDING);
             } else {
-                violation("a false alarm: " + finding);
+                violation("a false alarm: " + Words.of(finding));
             }
         }
         if (!status.windows().isEmpty()) {
@@ -212,7 +213,7 @@ final class ArchivedHistory {
             }
         } catch (IOException e) {
             if (!faults.hasDamaged() && (checker.isLatest(status) || !mayHaveGaps())) {
-                violation("%s cannot be read at %d: %s".formatted(window, micros, e));
+                violation("%s cannot be read at %d: %s".formatted(Words.of(window), micros, e));
             }
         }
     }
@@ -226,7 +227,14 @@ final class ArchivedHistory {
         simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
 
         if (!simulation.stopped()) {
-            client.unfinished().ifPresent(what -> violation(what + "; " + checker.status()));
+            client.unfinished()
+                    .ifPresent(what ->
+                            violation(
+                                    what.get()
+                                            + "; "
+                                            + checker.status()
+                                                    .map(Words::of)
+                                                    .orElse("no archivist has its epoch open")));
         }
     }
 

@@ -12,6 +12,7 @@ import dev.stator.core.wire.ScrubFinding;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedScrub;
@@ -75,7 +76,8 @@ final class ScrubbedHistory {
             isFound = true;
         } else {
             violations.add(
-                    Property.SCRUB, "a false alarm in group %s: %s".formatted(group, finding));
+                    Property.SCRUB,
+                    "a false alarm in group %s: %s".formatted(group, Words.of(finding)));
         }
     }
 

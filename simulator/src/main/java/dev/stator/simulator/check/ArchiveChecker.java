@@ -115,8 +115,8 @@ public final class ArchiveChecker {
             for (GroupId group : groups) {
                 Optional<String> obstacle = rebuild(reader, group);
                 if (obstacle.isPresent()) {
-                    return obstacle.map(
-                            what -> "group %s %s; %s".formatted(group, what, status.get()));
+                    return obstacle.map(what ->
+                            "group %s %s; %s".formatted(group, what, Words.of(status.get())));
                 }
             }
             return Optional.empty();
@@ -136,7 +136,10 @@ public final class ArchiveChecker {
             reader.refresh(new TableId(leader.get().origin().tableId()));
             Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(group);
             if (lsns.filter(has -> has.lowest() <= lsn && lsn <= has.reached()).isEmpty()) {
-                return Optional.of("is at LSN %d, and the archive has %s".formatted(lsn, lsns));
+                String archived =
+                        lsns.map(has -> "LSN %d to %d".formatted(has.lowest(), has.reached()))
+                                .orElse("nothing of it");
+                return Optional.of("is at LSN %d, and the archive has %s".formatted(lsn, archived));
             }
             ReplicaDescriptor replica =
                     PartitionState.decode(position.get().state())

@@ -112,7 +112,11 @@ public final class AtRestChecker {
                                 .flatMap(PartitionRoute::leader);
                 if (told.isEmpty() || !leads(cluster.node(told.get()), group.group())) {
                     return Optional.of(
-                            "MemDS says that group %s is led by %s".formatted(group.group(), told));
+                            "MemDS says that group %s is led by %s"
+                                    .formatted(
+                                            group.group(),
+                                            told.map(id -> cluster.node(id).name())
+                                                    .orElse("nobody")));
                 }
             }
         }
@@ -144,8 +148,16 @@ public final class AtRestChecker {
             }
             if (!missing.isEmpty() || !strays.isEmpty()) {
                 return Optional.of(
-                        "%s lacks the groups %s; strays: %s"
-                                .formatted(node.name(), missing, strays));
+                        "%s lacks these groups: %s. It has these in excess: %s"
+                                .formatted(
+                                        node.name(),
+                                        Words.list(missing, GroupId::toString),
+                                        Words.list(
+                                                strays,
+                                                stray ->
+                                                        stray.group()
+                                                                + ", where it "
+                                                                + Words.of(stray))));
             }
         }
         return Optional.empty();
@@ -245,7 +257,13 @@ public final class AtRestChecker {
         for (SimulatedNode node : nodes) {
             for (ReplicaStatus replica : node.replicas()) {
                 if (replica.leads() && replica.baseLsn() < replica.lastLsn()) {
-                    return Optional.of("%s keeps its log: %s".formatted(node.name(), replica));
+                    return Optional.of(
+                            "%s keeps the log of group %s after LSN %d; it %s"
+                                    .formatted(
+                                            node.name(),
+                                            replica.group(),
+                                            replica.baseLsn(),
+                                            Words.of(replica)));
                 }
             }
         }

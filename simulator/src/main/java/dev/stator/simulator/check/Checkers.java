@@ -222,6 +222,10 @@ public final class Checkers implements ClusterObserver {
         violations.add(Property.ANSWERS, request + " was answered with " + answer);
     }
 
+    public void unexpectedAnswer(String request, ApiError error) {
+        unexpectedAnswer(request, Words.of(error));
+    }
+
     /** Checks the items up to the first violation, once all calls have ended. */
     public void checkLinearizability() {
         for (Map.Entry<ItemKey, List<ItemOperation>> item : history.items().entrySet()) {
@@ -236,9 +240,21 @@ public final class Checkers implements ClusterObserver {
                 }
                 case LinearizabilityChecker.Result.NotLinearizable(String explanation) ->
                         violations.add(
-                                Property.LINEARIZABILITY, item.getKey() + ": " + explanation);
+                                Property.LINEARIZABILITY,
+                                item.getKey()
+                                        + ": "
+                                        + inWords(explanation, guarantees.given(item.getValue())));
             }
         }
+    }
+
+    /** The model's explanation quotes calls as records. */
+    static String inWords(String explanation, List<ItemOperation> operations) {
+        String text = explanation;
+        for (ItemOperation operation : operations) {
+            text = text.replace(operation.toString(), Words.of(operation));
+        }
+        return text;
     }
 
     /**

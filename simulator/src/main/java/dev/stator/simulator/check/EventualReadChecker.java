@@ -49,7 +49,11 @@ public final class EventualReadChecker {
         if (index < 0) {
             violations.add(
                     Property.EVENTUAL_READS,
-                    "an eventual read of " + key + " saw " + seen + ", which was never committed");
+                    "an eventual read of "
+                            + key
+                            + " saw "
+                            + Words.of(seen)
+                            + ", which was never committed");
             return;
         }
         if (index + 1 == all.size()) {
@@ -68,7 +72,7 @@ public final class EventualReadChecker {
             violations.add(
                     Property.EVENTUAL_READS,
                     "an eventual read of %s saw %s, which it was no more for %.3f s"
-                            .formatted(key, seen, staleNanos / NANOS_PER_SECOND));
+                            .formatted(key, Words.of(seen), staleNanos / NANOS_PER_SECOND));
         }
     }
 

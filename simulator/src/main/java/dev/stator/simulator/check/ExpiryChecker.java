@@ -252,7 +252,9 @@ public final class ExpiryChecker implements CommittedWrites {
             violations.add(
                     Property.TIME_TO_LIVE,
                     "the delete of %s is told as that of %s"
-                            .formatted(removed.get(), byService ? "the service" : "a client"));
+                            .formatted(
+                                    Words.of(removed.get()),
+                                    byService ? "the service" : "a client"));
         } else if (byService) {
             toldAsExpired.add(token);
             simulation.happened(RareEvent.EXPIRY_TOLD);

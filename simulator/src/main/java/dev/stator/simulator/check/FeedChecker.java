@@ -43,7 +43,13 @@ final class FeedChecker {
     private final Map<GroupId, Partition> partitions = new HashMap<>();
 
     /** The entry under a key of an index is to be put or deleted, by a record of the table. */
-    private record Owed(long lsn, TableId index, PlacementKey key, boolean isPut) {}
+    private record Owed(long lsn, TableId index, PlacementKey key, boolean isPut) {
+        @Override
+        public String toString() {
+            return "the record of LSN %d, though index %s has yet to %s the entry of key %s"
+                    .formatted(lsn, index, isPut ? "put" : "delete", key);
+        }
+    }
 
     private static final class Partition {
         private final ReplicaDescriptor origin;

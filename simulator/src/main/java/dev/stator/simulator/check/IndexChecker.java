@@ -86,7 +86,7 @@ public final class IndexChecker implements CommittedWrites {
             entriesSeen++;
             if (!known.ever.contains(entry)) {
                 violations.add(
-                        Property.INDEXES, index + " returns what never was: " + entry.attributes());
+                        Property.INDEXES, index + " returns what never was: " + Words.of(entry));
             }
         }
     }

@@ -67,7 +67,7 @@ public final class LeaseReadChecker {
         if (index < 0) {
             violations.add(
                     Property.LEASE_READS,
-                    "a read of " + key + " saw " + seen + ", which is in no log");
+                    "a read of " + key + " saw " + Words.of(seen) + ", which is in no log");
             return;
         }
         Known newest = known.get(ByteBuffer.wrap(storeKey));
@@ -78,7 +78,7 @@ public final class LeaseReadChecker {
             violations.add(
                     Property.LEASE_READS,
                     "a read of %s saw %s, version %d, when version %d was known already"
-                            .formatted(key, seen, index, newest.index()));
+                            .formatted(key, Words.of(seen), index, newest.index()));
         }
         learn(storeKey, index, times.endedNanos());
     }

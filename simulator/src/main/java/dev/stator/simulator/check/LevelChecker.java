@@ -1,5 +1,6 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.StoreKey;
@@ -16,13 +17,17 @@ import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.Versions;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,13 +67,13 @@ public final class LevelChecker implements ShardWatch {
                 violations.add(
                         Property.FEATURE_LEVEL,
                         "level %d cannot read this message of level %d: %s"
-                                .formatted(release, stated, message));
+                                .formatted(release, stated, Words.of(message)));
             }
         }
         if (upgraded != null) {
             checkReceiver(upgraded, envelope, needed);
             if (!isSentAtAnyLevel(message)) {
-                check(needed, message);
+                check(needed, () -> Words.of(message));
             }
         }
     }
@@ -82,7 +87,7 @@ public final class LevelChecker implements ShardWatch {
             violations.add(
                     Property.FEATURE_LEVEL,
                     "%s runs the version of level %d, and is sent %s"
-                            .formatted(receiver.name(), known, envelope.message()));
+                            .formatted(receiver.name(), known, Words.of(envelope.message())));
         }
     }
 
@@ -114,7 +119,9 @@ public final class LevelChecker implements ShardWatch {
     @Override
     public void written(GroupId group, ReplicaRecord record) {
         if (inForce < FeatureLevel.HIGHEST) {
-            check(StoredLevels.ofRecord(record), record);
+            check(
+                    StoredLevels.ofRecord(record),
+                    () -> describe(record) + " in the WAL of group " + group);
         }
     }
 
@@ -125,10 +132,14 @@ public final class LevelChecker implements ShardWatch {
         }
         StorePosition position = new StorePosition(batch.appliedLsn(), batch.state());
         if (!SnapshotCursor.at(position).isStart()) {
-            check(5, "the cursor of a snapshot");
+            check(5, () -> "the cursor of a snapshot");
         } else if (!position.isVoid() && batch.state().length > 0) {
             PartitionState state = PartitionState.decode(batch.state());
-            check(StoredLevels.ofState(state), state);
+            check(
+                    StoredLevels.ofState(state),
+                    () ->
+                            "the state of group %s at LSN %d"
+                                    .formatted(new GroupId(batch.groupId()), batch.appliedLsn()));
         }
         if (batch.groupId() == GroupId.SYSTEM.value()) {
             for (StoreWrite write : batch.writes()) {
@@ -142,11 +153,13 @@ public final class LevelChecker implements ShardWatch {
     private void stored(Item ofSystem) {
         OptionalInt needed = StoredLevels.ofSystemItem(ofSystem);
         if (needed.isEmpty()) {
-            violations.add(Property.FEATURE_LEVEL, "StoredLevels states no level for " + ofSystem);
+            violations.add(
+                    Property.FEATURE_LEVEL,
+                    "StoredLevels states no level for " + Words.of(ofSystem));
         } else if (ofSystem.get("Level") instanceof AttributeValue.N level) {
             risen(Integer.parseInt(level.value().toString()));
         } else {
-            check(needed.getAsInt(), ofSystem);
+            check(needed.getAsInt(), () -> "the system item " + Words.of(ofSystem));
         }
     }
 
@@ -166,11 +179,29 @@ public final class LevelChecker implements ShardWatch {
         }
     }
 
-    private void check(int level, Object what) {
+    private static String describe(ReplicaRecord record) {
+        if (!(record instanceof ReplicaRecord.Progress(GroupRecord progress))) {
+            return "the record " + Words.kindOf(record);
+        }
+        return progress instanceof GroupRecord.Appended(var entries)
+                ? "the entries " + Words.list(entries, LevelChecker::describe)
+                : "the record " + Words.kindOf(progress);
+    }
+
+    private static String describe(LogEntry entry) {
+        String kind =
+                entry.kind() == LogEntry.Kind.COMMAND
+                        ? Words.kindOf(CommandCodec.read(new BinaryReader(entry.payload())))
+                        : Words.of(entry.kind());
+        return kind + " at LSN " + entry.lsn();
+    }
+
+    private void check(int level, Supplier<String> what) {
         if (level > inForce) {
             violations.add(
                     Property.FEATURE_LEVEL,
-                    "level %d is in force, and this is of %d: %s".formatted(inForce, level, what));
+                    "level %d is in force, and this is of %d: %s"
+                            .formatted(inForce, level, what.get()));
         }
     }
 }

@@ -15,9 +15,13 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks what stores hold of local secondary indexes once all is quiet: in every replica the
@@ -67,7 +71,13 @@ public final class LocalIndexChecker {
                             found.put(key, stored.item());
                             sums.merge(key.collection(), (long) stored.sizeBytes(), Long::sum);
                         });
-                compare(node, group, index.name(), expected(schema, index, items), found);
+                compare(
+                        node,
+                        group,
+                        index.name(),
+                        expected(schema, index, items),
+                        found,
+                        Words::of);
             }
             SequencedMap<PlacementKey, Long> sizes = new TreeMap<>();
             scan(
@@ -75,7 +85,7 @@ public final class LocalIndexChecker {
                     group,
                     StoreKey.collectionSizes(group.tableId()),
                     (key, value) -> sizes.put(key, SealedRow.size(value)));
-            compare(node, group, "the sizes of collections", sums, sizes);
+            compare(node, group, "the sizes of collections", sums, sizes, size -> size + " bytes");
         } catch (IOException e) {
             if (!node.damaged()) {
                 violations.add(
@@ -100,13 +110,28 @@ public final class LocalIndexChecker {
             ReplicaDescriptor group,
             String what,
             SequencedMap<PlacementKey, T> expected,
-            SequencedMap<PlacementKey, T> found) {
-        if (!found.equals(expected)) {
-            violations.add(
-                    Property.LOCAL_INDEXES,
-                    "%s at %s in group %s: %s in place of %s"
-                            .formatted(what, node.name(), group.group(), found, expected));
+            SequencedMap<PlacementKey, T> found,
+            Function<T, String> words) {
+        if (found.equals(expected)) {
+            return;
         }
+        PlacementKey key =
+                Stream.concat(expected.keySet().stream(), found.keySet().stream())
+                        .filter(it -> !Objects.equals(found.get(it), expected.get(it)))
+                        .findFirst()
+                        .orElseThrow();
+        violations.add(
+                Property.LOCAL_INDEXES,
+                "%s at %s in group %s: key %s has %s in place of %s"
+                        .formatted(
+                                what,
+                                node.name(),
+                                group.group(),
+                                key,
+                                Optional.ofNullable(found.get(key)).map(words).orElse("nothing"),
+                                Optional.ofNullable(expected.get(key))
+                                        .map(words)
+                                        .orElse("nothing")));
     }
 
     private static void scan(

@@ -142,7 +142,7 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                             .formatted(
                                     writeId,
                                     called.key,
-                                    called.call,
+                                    Words.of(called.call),
                                     image,
                                     before.image(),
                                     holds ? "" : " and the condition did not hold"));
@@ -165,7 +165,8 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
             if (asked.stream().noneMatch(guard -> guard.holds(before.image()))) {
                 violations.add(
                         Property.PREFIX_EVALUATION,
-                        "a delete of %s, %s, that nobody asked for".formatted(key, before));
+                        "a delete of %s that nobody asked for, where the item was %s from write %d"
+                                .formatted(key, before.image(), before.writeId()));
             }
         }
         return new Current(key, ItemImage.ABSENT, 0, before.timestampMicros());

@@ -86,8 +86,8 @@ public final class ProgressChecker {
                     .ifPresent(replica ->
                             text.append("\n      ")
                                     .append(node.name())
-                                    .append(": ")
-                                    .append(replica));
+                                    .append(' ')
+                                    .append(Words.of(replica)));
         }
         return text.toString();
     }

@@ -32,7 +32,13 @@ public final class ReplicasEqualChecker {
     }
 
     /** What a replica holds, as a digest. */
-    private record Content(long appliedLsn, int stateHash, long items, long digest) {}
+    private record Content(long appliedLsn, int stateHash, long items, long digest) {
+        @Override
+        public String toString() {
+            return "%d rows of digest %x and a state of digest %x at LSN %d"
+                    .formatted(items, digest, stateHash, appliedLsn);
+        }
+    }
 
     /**
      * The first replica that has not caught up yet.

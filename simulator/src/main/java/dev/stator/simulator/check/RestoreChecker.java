@@ -237,8 +237,10 @@ public final class RestoreChecker {
                             .formatted(
                                     table.what(),
                                     key,
-                                    writeId == null ? "absent" : makers.getFirst(),
-                                    due.map(ItemOperation::toString).orElse("none")));
+                                    writeId == null
+                                            ? "absent"
+                                            : "made by " + Words.of(makers.getFirst()),
+                                    due.map(Words::of).orElse("none")));
         }
     }
 

@@ -38,8 +38,12 @@ final class RoleChecker {
             if (wasGivenItems(node, replica) || !node.place().has(NodeRole.LOG)) {
                 violations.add(
                         Property.ROLES,
-                        "%s, which is %s, has %s"
-                                .formatted(node.name(), node.place().roles(), replica));
+                        "%s, which is %s, has a replica of group %s that %s"
+                                .formatted(
+                                        node.name(),
+                                        node.place().roles(),
+                                        replica.group(),
+                                        Words.of(replica)));
             } else {
                 simulation.happened(RareEvent.LOG_NODE_STOOD_IN);
             }

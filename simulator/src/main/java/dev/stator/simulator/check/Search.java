@@ -104,13 +104,19 @@ public record Search(
             if (item == null
                     || !ItemForm.isOf(keyOf(item), result.item())
                     || !Arrays.equals(vectorOf(item), vectorOf(result.item()))) {
-                return Optional.of(this + " returns what is not there: " + result);
+                return Optional.of(this + " returns what is not there: " + Words.of(result.item()));
             }
             if (!found.add(keyOf(item))
                     || found.size() > topK
                     || distance < last
                     || !(Math.abs(distance - distanceTo(item)) < ROUNDING)) {
-                return Optional.of(this + " has a wrong place or score for " + result);
+                return Optional.of(
+                        "%s has a wrong place or score for %s: it scores %s, and lies at the distance %s"
+                                .formatted(
+                                        this,
+                                        Words.of(result.item()),
+                                        result.score(),
+                                        distanceTo(item)));
             }
             last = distance;
         }
@@ -119,7 +125,7 @@ public record Search(
                 .filter(item ->
                         matches(item) && distanceTo(item) < limit && !found.contains(keyOf(item)))
                 .findFirst()
-                .map(item -> this + " misses " + item);
+                .map(item -> this + " misses " + Words.of(item));
     }
 
     private VectorSchema schema() {

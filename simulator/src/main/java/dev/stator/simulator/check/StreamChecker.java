@@ -41,6 +41,13 @@ public final class StreamChecker implements CommittedWrites {
             return item.map(there -> new Image(ItemForm.writeId(there), there.hashCode()))
                     .orElse(NOTHING);
         }
+
+        @Override
+        public String toString() {
+            return equals(NOTHING)
+                    ? "no item"
+                    : "the item of write %d (hash %x)".formatted(writeId, hash);
+        }
     }
 
     public StreamChecker(Violations violations) {

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -90,6 +91,16 @@ final class SyncedLogChecker {
                     || !promised.equals(promise.ballot())
                     || (promise.lastLsn() == lastLsn && promise.lastBallot().equals(lastBallot));
         }
+
+        @Override
+        public String toString() {
+            return "a log up to LSN %d of ballot %s and %s promise of ballot %s"
+                    .formatted(
+                            lastLsn,
+                            lastBallot,
+                            endsWithPromise ? "a later" : "an earlier",
+                            promised);
+        }
     }
 
     /** Who has promised a ballot to its owner. */
@@ -142,7 +153,9 @@ final class SyncedLogChecker {
             for (GroupId group : groups) {
                 Log was = before.synced.get(group);
                 if (was == null || !was.equals(synced.get(group))) {
-                    violated(group, "starts again after it had synced " + was);
+                    violated(
+                            group,
+                            "starts again after it had synced " + Objects.toString(was, "nothing"));
                 }
             }
         }
@@ -235,7 +248,7 @@ final class SyncedLogChecker {
                 case GroupMessage.Promise _, GroupMessage.Accepted _, GroupMessage.Accept _ -> {
                     Log log = synced.get(group);
                     if (log == null || !log.bears(message)) {
-                        violated(group, "sends " + message);
+                        violated(group, "sends " + Words.of(message));
                     }
                 }
                 default -> {}
@@ -297,7 +310,11 @@ final class SyncedLogChecker {
             violations.add(
                     Property.SYNCED_LOGS,
                     "the replica of group %s on %s %s; its WAL has %s"
-                            .formatted(group, node.name(), what, synced.get(group)));
+                            .formatted(
+                                    group,
+                                    node.name(),
+                                    what,
+                                    Objects.toString(synced.get(group), "nothing")));
         }
     }
 }

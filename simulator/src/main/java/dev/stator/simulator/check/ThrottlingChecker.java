@@ -109,7 +109,12 @@ public final class ThrottlingChecker {
             simulation.happened(RareEvent.PARTITION_THROTTLED);
             if (!mayBeThrottled(call)) {
                 violations.add(
-                        Property.THROTTLING, "group %s throttles %s".formatted(call.group(), call));
+                        Property.THROTTLING,
+                        "group %s throttles the request %s of %s"
+                                .formatted(
+                                        call.group(),
+                                        Words.kindOf(call.request()),
+                                        call.waiter().isClient() ? "a client" : "the service"));
             }
         }
     }

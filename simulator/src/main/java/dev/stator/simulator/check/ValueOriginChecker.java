@@ -41,7 +41,8 @@ public final class ValueOriginChecker {
                         && ItemForm.isUndamaged(item);
         if (!sent) {
             violations.add(
-                    Property.VALUE_ORIGIN, key + " was seen as " + item + ", which nobody wrote");
+                    Property.VALUE_ORIGIN,
+                    key + " was seen as " + Words.of(item) + ", which nobody wrote");
         }
     }
 

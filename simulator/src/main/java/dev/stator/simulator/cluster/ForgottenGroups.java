@@ -50,7 +50,8 @@ final class ForgottenGroups {
     void written(GroupId group, ReplicaRecord record) {
         if (forgotten.containsKey(group)) {
             throw new IllegalStateException(
-                    "%s was forgotten, and is back: %s".formatted(group, record));
+                    "%s was forgotten, and is back: the WAL gets its record %s"
+                            .formatted(group, record.getClass().getSimpleName()));
         }
     }
 

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -195,12 +196,14 @@ final class RouterProcess {
         return idle && walks
                 ? Optional.empty()
                 : Optional.of(
-                        "%d requests, %d attempts and %s, at %d"
+                        "%d requests, %d attempts and %d transactions under way, recovers %d more, and was last done with the ledger %d ms ago"
                                 .formatted(
                                         router.requestsInFlight(),
                                         router.attemptsInFlight(),
-                                        activity,
-                                        process.clockNanos()));
+                                        activity.open(),
+                                        activity.recovering(),
+                                        TimeUnit.NANOSECONDS.toMillis(
+                                                process.clockNanos() - activity.restedAtNanos())));
     }
 
     /** The process has ended, and all connections with it. */

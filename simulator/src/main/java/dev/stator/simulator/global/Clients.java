@@ -25,6 +25,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -269,7 +270,11 @@ final class Clients {
             default ->
                     violations.add(
                             Property.ANSWERS,
-                            operation + " in " + region.name + " was answered with " + error);
+                            operation
+                                    + " in "
+                                    + region.name
+                                    + " was answered with "
+                                    + Words.of(error));
         }
     }
 

@@ -21,6 +21,7 @@ import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.RegionSetting;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -450,7 +451,9 @@ public final class GlobalHistory {
                         .map(region -> region.table().map(GlobalHistory::sharedOf))
                         .toList();
         return settings.stream().distinct().count() > 1
-                ? Optional.of("the shared settings differ: " + settings)
+                ? Optional.of(
+                        "the shared settings differ: "
+                                + Words.list(settings, shared -> shared.orElse("no table")))
                 : Optional.empty();
     }
 

@@ -61,7 +61,7 @@ final class Operator {
     /** Sends a request until the condition holds. */
     private void insist(Region region, ApiRequest request, BooleanSupplier isDone) {
         script.until(
-                region.name + " has carried out " + request,
+                region.name + " has carried out " + request.operation().wireName(),
                 () -> isDone.getAsBoolean() || region.attempt(request).isPresent());
     }
 
@@ -203,7 +203,12 @@ final class Operator {
             for (RegionCall.MissingWrite write : page.writes()) {
                 if (write.outcome() == RegionCall.Outcome.UNDECIDED) {
                     script.violations()
-                            .add(Property.ARRIVALS, "reconciling cannot decide " + write);
+                            .add(
+                                    Property.ARRIVALS,
+                                    "reconciling cannot decide the %s of key %s"
+                                            .formatted(
+                                                    write.deleted() ? "delete" : "write",
+                                                    String.join("/", write.key().values())));
                 }
                 simulation.happened(RareEvent.WRITES_RECONCILED);
             }

@@ -123,7 +123,8 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
     <R extends ApiResponse> R ask(ApiRequest request, Class<R> type) {
         return type.cast(
                 script.<ApiResponse>result(
-                        name + " serves " + request, then -> offer(request, then)));
+                        name + " serves " + request.operation().wireName(),
+                        then -> offer(request, then)));
     }
 
     private void offer(ApiRequest request, Consumer<Optional<ApiResponse>> then) {

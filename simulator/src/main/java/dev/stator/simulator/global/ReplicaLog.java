@@ -14,6 +14,7 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.replication.GroupId;
+import dev.stator.simulator.check.Words;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,10 +42,10 @@ final class ReplicaLog {
 
         @Override
         public String toString() {
-            return "%s of %s at %d in %s"
+            return "%s of key (%s) at %d in %s"
                     .formatted(
                             item.isEmpty() ? "the delete" : "write " + writeId(),
-                            key.values(),
+                            Words.list(key.values(), Words::of),
                             version.micros(),
                             version.region());
         }

@@ -9,6 +9,7 @@ import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
@@ -299,7 +300,7 @@ final class SimulatedLink {
                                 .add(
                                         Property.THROTTLING,
                                         "replicated writes are never throttled, but %s answers %s"
-                                                .formatted(region.name, error));
+                                                .formatted(region.name, Words.of(error)));
                     }
                     if (error.equals(PeerCall.ApplyWrites.OUTDATED_ROUND)) {
                         simulation.happened(RareEvent.LATE_WRITES_FENCED);

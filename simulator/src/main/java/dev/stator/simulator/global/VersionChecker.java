@@ -57,7 +57,12 @@ final class VersionChecker {
     /**
      * @param writeId zero for a delete
      */
-    record Write(PlacementKey key, long writeId) {}
+    record Write(PlacementKey key, long writeId) {
+        @Override
+        public String toString() {
+            return (writeId == 0 ? "the delete" : "write " + writeId) + " of key " + key;
+        }
+    }
 
     /**
      * @param seen the version that its key had when it was sent, if the region was a member
@@ -339,7 +344,17 @@ final class VersionChecker {
                     violations.add(
                             Property.VERSIONS,
                             "%s has acknowledged %s, and has given it no version above %s"
-                                    .formatted(region, each.sent().write(), each.sent().seen()));
+                                    .formatted(
+                                            region,
+                                            each.sent().write(),
+                                            each.sent()
+                                                    .seen()
+                                                    .map(seen ->
+                                                            "that of %d in %s"
+                                                                    .formatted(
+                                                                            seen.micros(),
+                                                                            seen.region()))
+                                                    .orElse("that of no item")));
                 }
             }
         }

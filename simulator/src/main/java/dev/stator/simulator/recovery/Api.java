@@ -30,6 +30,7 @@ import dev.stator.model.admin.JobCall.ListJobs;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -77,12 +78,19 @@ final class Api {
                     || is(ApiError.ServiceUnavailable.class)
                     || is(ApiError.Throttling.class);
         }
+
+        @Override
+        public String toString() {
+            return error.map(Words::of).orElse(response.isPresent() ? "served" : "no answer");
+        }
     }
 
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final SplittableRandom random;
-    private Object lastAnswer = "none";
+
+    /** What the last call got: one answer, or none. */
+    private List<?> lastAnswers = List.of();
 
     Api(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -117,8 +125,22 @@ final class Api {
                 .orElseThrow(() ->
                         new BrokenPromise(
                                 Property.PROGRESS,
-                                "waited in vain for %s; the last answer: %.3000s"
-                                        .formatted(what, lastAnswer)));
+                                "waited in vain for %s; the last answer: %s"
+                                        .formatted(what, Words.list(lastAnswers, Api::describe))));
+    }
+
+    private static String describe(Object answer) {
+        return switch (answer) {
+            case Answer ofRouter -> ofRouter.toString();
+            case AdminResponse.Failed(ApiError error) -> Words.of(error);
+            default -> Words.kindOf(answer);
+        };
+    }
+
+    static String describe(List<Loss> losses) {
+        return Words.list(
+                losses,
+                loss -> "%s %s (%s)".formatted(Words.of(loss.kind()), loss.id(), loss.detail()));
     }
 
     void until(String what, BooleanSupplier holds) {
@@ -159,7 +181,7 @@ final class Api {
         for (long left = CALL_MAX.dividedBy(STEP); answers.isEmpty() && left > 0; left--) {
             pass(STEP);
         }
-        lastAnswer = answers;
+        lastAnswers = answers;
         return answers.stream().findFirst();
     }
 
@@ -174,18 +196,18 @@ final class Api {
 
     /** Retries until the request is served or refused. */
     Answer ask(ApiRequest request) {
-        return await(request.toString(), () -> attempt(request, Duration.ZERO));
+        return await(request.operation().wireName(), () -> attempt(request, Duration.ZERO));
     }
 
     /** Retries until the request is served. */
     <T> T get(ApiRequest request, Class<T> kind) {
-        return await(request.toString(), () -> ask(request).as(kind));
+        return await(request.operation().wireName(), () -> ask(request).as(kind));
     }
 
     /** Retries until auto-admin gives an answer of this kind. */
     <T> T administer(AdminRequest request, Class<T> kind) {
         return await(
-                request.toString(),
+                Words.kindOf(request),
                 () ->
                         Optional.of(anyNode())
                                 .filter(SimulatedNode::isRunning)
@@ -267,7 +289,13 @@ final class Api {
                         .filter(loss -> loss.kind() != LossKind.SHORT_BACKUP)
                         .toList();
         if (losses.size() != listing.lostBackups() + listing.lostWindows()) {
-            throw new BrokenPromise(Property.LOSSES, "the counts differ from the list: " + listing);
+            throw new BrokenPromise(
+                    Property.LOSSES,
+                    "%d backups and %d windows count as lost, but the list has: %s"
+                            .formatted(
+                                    listing.lostBackups(),
+                                    listing.lostWindows(),
+                                    describe(losses)));
         }
         return losses;
     }

@@ -78,7 +78,7 @@ final class ClaimChecker {
         acceptUncoveredLosses();
         List<Loss> losses = api.losses();
         if (!losses.isEmpty()) {
-            throw new BrokenPromise(Property.LOSSES, "a false alarm: " + losses);
+            throw new BrokenPromise(Property.LOSSES, "a false alarm: " + Api.describe(losses));
         }
     }
 
@@ -116,7 +116,10 @@ final class ClaimChecker {
                 site.simulation.happened(RareEvent.BACKUP_LOST);
                 lost.add(
                         reported(
-                                "%s is lost: %s".formatted(backup, failure),
+                                "%s is lost: %s"
+                                        .formatted(
+                                                backup,
+                                                failure.orElse("it is listed as " + status)),
                                 backup.isAmong(losses)));
             }
         }

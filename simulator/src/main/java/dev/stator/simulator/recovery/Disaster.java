@@ -11,6 +11,7 @@ import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.model.Item;
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
@@ -62,7 +63,8 @@ final class Disaster {
         if (!isDamaged && atMillis < promisedMillis) {
             throw new BrokenPromise(
                     Property.DURABILITY,
-                    "the windows had %d, but the plan is %s".formatted(promisedMillis, plan));
+                    "the windows had %d, but the plan %s"
+                            .formatted(promisedMillis, describe(plan)));
         }
         run(
                 site,
@@ -109,12 +111,14 @@ final class Disaster {
                         .findFirst();
         if (state.isEmpty() || (state.get() != State.READY && !isDamaged)) {
             throw new BrokenPromise(
-                    Property.DURABILITY, "the plan lacks %s: %s".formatted(name, plan));
+                    Property.DURABILITY,
+                    "the plan lacks %s: it %s".formatted(name, describe(plan)));
         }
         if (state.get() == State.LEFT_OUT && plan.summary().damage().isEmpty()) {
             throw new BrokenPromise(
                     Property.LOSSES,
-                    "the plan leaves %s out, and names no damage: %s".formatted(name, plan));
+                    "the plan leaves %s out, and names no damage: it %s"
+                            .formatted(name, describe(plan)));
         }
         return state.get() == State.READY;
     }
@@ -131,7 +135,8 @@ final class Disaster {
                                 && !List.of(State.READY, State.RUNNING, State.DONE)
                                         .contains(entry.state())) {
                             throw new BrokenPromise(
-                                    Property.CLAIMS, "it was ready, but is not restored: " + entry);
+                                    Property.CLAIMS,
+                                    "it was ready, but is not restored: " + describe(entry));
                         }
                     }
                     next.clear();
@@ -153,8 +158,20 @@ final class Disaster {
                 planOf(answer)
                         .orElseThrow(() ->
                                 new BrokenPromise(
-                                        Property.DURABILITY,
-                                        "there is no plan: " + answer.error()));
+                                        Property.DURABILITY, "there is no plan: " + answer));
+    }
+
+    private static String describe(Page plan) {
+        return "restores the moment %d. Its entries: %s. Its damage: %s"
+                .formatted(
+                        plan.summary().atMillis(),
+                        Words.list(plan.entries(), Disaster::describe),
+                        Words.list(plan.summary().damage(), damage -> damage));
+    }
+
+    private static String describe(Entry entry) {
+        String detail = entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")";
+        return entry.key() + " is " + Words.of(entry.state()) + detail;
     }
 
     private static Optional<ClusterRestore.Answer> planOf(Api.Answer answer) {

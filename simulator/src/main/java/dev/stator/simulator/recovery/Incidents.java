@@ -8,6 +8,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.simulator.check.Property;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.SimulatedObjectStore.Conditions;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -139,9 +141,22 @@ final class Incidents {
                                                                                 backup.arn()))));
         if (changed.isPresent()) {
             throw new BrokenPromise(
-                    Property.LOSSES,
-                    "%s changes %s to %s".formatted(during, before, changed.get()));
+                    Property.LOSSES, during + " changes " + changes(before, changed.get()));
         }
+    }
+
+    private static String changes(Map<String, Status> before, Map<String, Status> after) {
+        return Words.list(
+                Stream.concat(before.keySet().stream(), after.keySet().stream())
+                        .distinct()
+                        .filter(arn -> before.get(arn) != after.get(arn))
+                        .toList(),
+                arn ->
+                        "%s from %s to %s"
+                                .formatted(
+                                        arn,
+                                        Objects.toString(before.get(arn), "unlisted"),
+                                        Objects.toString(after.get(arn), "unlisted")));
     }
 
     // ---- The store

@@ -150,7 +150,7 @@ final class Restores {
         TransferResponse begun =
                 answer.flatMap(told -> told.as(TransferResponse.class)).orElse(null);
         if (begun == null) {
-            return Optional.of("its export is refused: " + answer);
+            return Optional.of("its export is refused: " + describe(answer));
         }
         Job export = awaitEnd(job -> job.id() == begun.transfer().id());
         if (export.state() != Job.State.DONE) {
@@ -183,6 +183,10 @@ final class Restores {
                                         .isPresent());
     }
 
+    private static String describe(Optional<Api.Answer> answer) {
+        return answer.map(Api.Answer::toString).orElse("no answer");
+    }
+
     private static BucketPath pathOf(String prefix) {
         return new BucketPath("bucket", Optional.empty(), Optional.of(prefix));
     }
@@ -212,7 +216,7 @@ final class Restores {
             String refusal =
                     answer.flatMap(Api.Answer::error).map(ApiError::toString).orElse("no answer");
             site.note("refuses %s: %s".formatted(source, refusal));
-            return Optional.of(refusal);
+            return Optional.of(describe(answer));
         }
         Job job =
                 awaitEnd(each ->

@@ -194,7 +194,7 @@ final class Connection {
                     } else if (mayBeRefused) {
                         end(Tally.End.REFUSED, new End.Refused(error));
                     } else {
-                        workload.checkers().unexpectedAnswer(kind, error.toString());
+                        workload.checkers().unexpectedAnswer(kind, error);
                     }
                 }
             }

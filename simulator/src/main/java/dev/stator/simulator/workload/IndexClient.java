@@ -255,8 +255,7 @@ public final class IndexClient {
                 end -> {
                     if (known && end instanceof Connection.End.Refused(ApiError error)) {
                         workload.checkers()
-                                .unexpectedAnswer(
-                                        "scan of an index that is ACTIVE", error.toString());
+                                .unexpectedAnswer("scan of an index that is ACTIVE", error);
                     }
                     start();
                 });

@@ -63,7 +63,7 @@ final class LateStreams {
             simulation.happened(RareEvent.FEATURE_REFUSED);
         } else if (!(error instanceof ApiError.ResourceInUse)
                 && !error.message().startsWith(Messages.STREAM_ALREADY_ENABLED)) {
-            workload.checkers().unexpectedAnswer("enable stream", error.toString());
+            workload.checkers().unexpectedAnswer("enable stream", error);
         }
     }
 

@@ -30,6 +30,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.HealedRecordsChecker;
 import dev.stator.simulator.check.TriggerChecker;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -243,14 +244,14 @@ public final class LostRecords {
                         if (!mayLose) {
                             checker.violated(
                                     "records count as trimmed although a replica has all: "
-                                            + progress);
+                                            + Words.of(progress));
                         }
                     }
                     boolean isCounted = checker.owedBy(TABLE) <= progress.trimmed();
                     if (progress.stopReason().isPresent() && !isCounted) {
                         checker.violated(
                                 "%d records are not delivered: %s"
-                                        .formatted(checker.owedBy(TABLE), progress));
+                                        .formatted(checker.owedBy(TABLE), Words.of(progress)));
                     }
                     return hasEnded ? progress.stopReason().isPresent() : isCounted;
                 },
@@ -339,7 +340,7 @@ public final class LostRecords {
     private Connection.End send(ApiRequest request) {
         List<Connection.End> ends = new ArrayList<>();
         connection.send("lose records", request, ends::add);
-        await(() -> !ends.isEmpty(), request + " has no answer");
+        await(() -> !ends.isEmpty(), request.operation().wireName() + " has no answer");
         return ends.getFirst();
     }
 

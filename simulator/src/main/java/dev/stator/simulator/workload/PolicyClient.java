@@ -16,6 +16,7 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.check.Access;
 import dev.stator.simulator.check.PlainPolicy.User;
 import dev.stator.simulator.check.PolicyChecker;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.RareEvent;
@@ -235,7 +236,8 @@ public final class PolicyClient {
                 case Connection.End.Refused(ApiError error)
                         when signed.isDryRun() && error.equals(Router.DRY_RUN_ENDED) ->
                         checker.decided(callOf(whole), true);
-                case Connection.End.Refused(ApiError error) -> refused(error.toString());
+                case Connection.End.Refused(ApiError error) ->
+                        refused(Words.kindOf(error), error.message());
                 case Connection.End.Canceled _,
                         Connection.End.ConditionFailed(),
                         Connection.End.NothingDone(),
@@ -260,7 +262,9 @@ public final class PolicyClient {
                     }
                     case "AccessDenied" -> denied(part);
                     case "ValidationError", "ResourceNotFound", "DuplicateItem" ->
-                            refused(batch.responses().get(i).toString());
+                            refused(
+                                    codes.get(i),
+                                    batch.responses().get(i).error().orElseThrow().message());
                     default -> {}
                 }
             }
@@ -286,10 +290,13 @@ public final class PolicyClient {
             workload.checkers().acknowledged().inserted(write.key(), simulation.nowNanos());
         }
 
-        private void refused(String error) {
+        private void refused(String code, String message) {
             if (!drawn.mayBeInvalid()
                     && workload.checkers().guarantees().tablesAreKnown(sentNanos)) {
-                workload.checkers().unexpectedAnswer(user.name() + "'s " + drawn.request(), error);
+                workload.checkers()
+                        .unexpectedAnswer(
+                                user.name() + "'s " + drawn.request().operation().wireName(),
+                                "%s (%s)".formatted(code, message));
             }
         }
     }

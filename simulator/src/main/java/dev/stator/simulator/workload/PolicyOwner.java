@@ -9,6 +9,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.Principal;
 import dev.stator.simulator.check.PlainPolicy;
 import dev.stator.simulator.check.PolicyChecker;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -146,7 +147,7 @@ final class PolicyOwner {
                                         "the owner may read the policy of "
                                                 + arn
                                                 + ", and gets "
-                                                + error);
+                                                + Words.of(error));
                         default -> simulation.after(RETRY_NANOS, () -> read(then));
                     }
                 });
@@ -194,7 +195,7 @@ final class PolicyOwner {
                             case Connection.End.Refused(ApiError error) when isCurrent ->
                                     checker.violated(
                                             "the owner may replace revision %s of the policy of %s, and gets %s"
-                                                    .formatted(revision, arn, error));
+                                                    .formatted(revision, arn, Words.of(error)));
                             default -> simulation.after(RETRY_NANOS, this::attempt);
                         }
                     });

@@ -28,6 +28,7 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.TableStatus;
 import dev.stator.simulator.check.RestoreChecker;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -44,6 +45,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -83,7 +85,8 @@ public final class RestoreClient {
     private List<SimulatedTable> sources = List.of();
     private long stoppedMillis = Long.MAX_VALUE;
     private boolean waitsForEnd = true;
-    private Optional<String> doing = Optional.of("the client of restores has not begun");
+    private Optional<Supplier<String>> doing =
+            Optional.of(() -> "the client of restores has not begun");
     private int targets;
 
     /**
@@ -124,8 +127,8 @@ public final class RestoreClient {
         }
     }
 
-    /** Returns what the client still waits for. */
-    public Optional<String> unfinished() {
+    /** Returns what the client still waits for; the text is built on demand. */
+    public Optional<Supplier<String>> unfinished() {
         return doing.filter(_ -> waitsForEnd);
     }
 
@@ -165,10 +168,23 @@ public final class RestoreClient {
                 kind,
                 request,
                 end -> {
-                    String answer = end.toString();
-                    doing = Optional.of("%s was answered with %.300s".formatted(request, answer));
+                    doing = Optional.of(() -> describe(kind, end));
                     then.accept(end);
                 });
+    }
+
+    private static String describe(String kind, Connection.End end) {
+        String how =
+                switch (end) {
+                    case Connection.End.Served _ -> "was served";
+                    case Connection.End.Refused(ApiError error) ->
+                            "was refused with " + Words.of(error);
+                    case Connection.End.ConditionFailed _ -> "failed its condition";
+                    case Connection.End.Canceled _ -> "was canceled";
+                    case Connection.End.NothingDone _ -> "did nothing";
+                    case Connection.End.Unknown _ -> "has an unknown outcome";
+                };
+        return "the client of restores is not done: its last request, %s, %s".formatted(kind, how);
     }
 
     private void next() {
@@ -252,8 +268,7 @@ public final class RestoreClient {
                             if (!excuse.getAsBoolean()
                                     && (backup.wasAvailable || backup.calledNanos.isPresent())) {
                                 workload.checkers()
-                                        .unexpectedAnswer(
-                                                "restore " + backup.arn, error.toString());
+                                        .unexpectedAnswer("restore " + backup.arn, error);
                             }
                             backups.remove(backup);
                             lastBackups.remove(backup);
@@ -430,7 +445,7 @@ public final class RestoreClient {
                             items,
                             flaw -> {
                                 if (flaw.isPresent()) {
-                                    doing = flaw;
+                                    doing = Optional.of(flaw::get);
                                     later(() -> awaitSearches(items));
                                 } else {
                                     simulation.happened(RareEvent.RESTORED_VECTORS_SEARCHED);

@@ -146,7 +146,7 @@ public final class StreamReading {
                 type,
                 then,
                 error -> {
-                    workload.checkers().unexpectedAnswer("read stream", error.toString());
+                    workload.checkers().unexpectedAnswer("read stream", error);
                     ask(request, type, then);
                 });
     }
@@ -254,7 +254,7 @@ public final class StreamReading {
                 },
                 error -> {
                     if (!(error instanceof ApiError.ExpiredIterator)) { // Clocks jump.
-                        workload.checkers().unexpectedAnswer("read stream", error.toString());
+                        workload.checkers().unexpectedAnswer("read stream", error);
                     }
                     shard.iterator = "";
                     goOn(shard, false);

@@ -13,6 +13,7 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.HashSet;
 import java.util.List;
@@ -117,7 +118,7 @@ final class TableClient {
                 end -> {
                     if (end instanceof Connection.End.Refused(ApiError error)
                             && (free || !(error instanceof ApiError.ResourceInUse))) {
-                        workload.checkers().unexpectedAnswer("create table", error.toString());
+                        workload.checkers().unexpectedAnswer("create table", error);
                     }
                     createdLate |= end instanceof Connection.End.Unknown;
                     done = isDone(end, calledNanos) && !deletedLate;
@@ -160,7 +161,9 @@ final class TableClient {
                             }
                         }
                         case Connection.End.Refused(ApiError error) -> {
-                            checkDone("describe table", error.toString());
+                            if (done) {
+                                checkDone("describe table", Words.of(error));
+                            }
                             start();
                         }
                         default -> later(200, this::awaitActive);

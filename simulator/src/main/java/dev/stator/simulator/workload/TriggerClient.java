@@ -16,6 +16,7 @@ import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableSettings;
 import dev.stator.simulator.check.TriggerChecker;
+import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Simulation;
@@ -128,7 +129,7 @@ public final class TriggerClient {
     private void await(BooleanSupplier reached, String otherwise) {
         simulation.runUntil(reached, STEP_NANOS_MAX);
         if (!simulation.stopped() && !reached.getAsBoolean()) {
-            checker.violated(otherwise + ": " + owners.stream().map(it -> it.progress).toList());
+            checker.violated(otherwise + ": " + Words.list(owners, it -> Words.of(it.progress)));
         }
     }
 
