@@ -127,6 +127,29 @@ test('a creation or deletion that was left does not drop a later edit', async ()
   await leaveAndEdit('DeleteTable', 'Delete table');
 });
 
+test('an answer that leads to another page ends the question whether to wait for it', async () => {
+  const answerWhileAsked = async (operation, verb, leave) => {
+    const { held } = await holdNext(operation);
+    await press(page, verb);
+    await held;
+    await leave();
+    await see(page, 'may still take effect');
+    await release(await held);
+    await page.getByRole('alertdialog').waitFor({ state: 'detached' });
+    return new URL(page.url()).hash;
+  };
+  await visit(page, 'tables');
+  await press(page, 'Create table');
+  await fill({ 'Table name': 'asked', 'Partition key': 'id' });
+  assert.equal(await answerWhileAsked('CreateTable', 'Create table', () => press(page, 'Cancel')), '#/tables/asked');
+  await until(async () => (await described('asked')).TableStatus === 'ACTIVE');
+  await visit(page, 'tables/asked/details');
+  await press(page, 'Delete table');
+  await fill({ 'To confirm': 'asked' });
+  assert.equal(await answerWhileAsked('DeleteTable', 'Delete table', () => visit(page, 'partiql')), '#/partiql');
+  await page.getByRole('heading', { name: 'PartiQL' }).waitFor();
+});
+
 test('PartiQL runs no second statement during a write, and names the one that has run', async () => {
   const update = (id) => `UPDATE "${TableName}" SET n = 1 WHERE id = '${id}'`;
   await visit(page, 'partiql');

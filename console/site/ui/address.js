@@ -55,11 +55,15 @@ history.replaceState({ ...history.state, position }, '');
 addEventListener('popstate', follow);
 
 /**
- * Goes to an address without a question: the caller has saved or kept what was edited.
+ * Goes to an address without a question: the caller has saved or kept what was edited. An address that the user has
+ * chosen meanwhile wins.
  * @param {string} hash
  * @param {unknown} [memory]
  */
 export function go(hash, memory) {
+  if (isDeciding) {
+    return;
+  }
   if (hash === location.hash) {
     history.replaceState({ position, memory }, '');
   } else {

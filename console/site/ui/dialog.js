@@ -111,7 +111,11 @@ function Dialog({ title, content, verb, act, onClose, isEdited, isDangerous, isI
       }
     };
     addEventListener('keydown', onKey, true);
-    return () => (removeEventListener('keydown', onKey, true), left.current.abort());
+    return () => {
+      removeEventListener('keydown', onKey, true);
+      left.current.abort();
+      settle(LEAVE_RUNNING, true); // Its action has led to another page.
+    };
   }, []);
   useLayoutEffect(() => void (action.busy || focused.current?.focus()), [action.busy]);
   // The browser has closed it, as a phone's Back does.
