@@ -26,9 +26,11 @@ import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage;
+import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Leases;
+import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import dev.stator.replication.ReplicationGroup;
@@ -434,7 +436,7 @@ public final class StorageShard {
 
     /**
      * Returns whether the shard has a replica of the group without a leader. A new group needs
-     * none, and a leader behind a broken link judges its groups itself.
+     * none, and a leader behind a broken link counts while the others form a quorum.
      */
     public boolean isLeaderless(
             GroupId id, Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed, long now) {
@@ -445,7 +447,14 @@ public final class StorageShard {
         ReplicationGroup group = replica.group();
         NodeId leader = group.leaderBallot().owner();
         boolean isLed = group.hearsLeader(now) && (group.leads() || !isSilent.test(leader));
-        return !isLed && !isRelayed.test(leader) && group.lastLsn() > 0;
+        boolean isLedUnheard = isRelayed.test(leader) && hearsQuorum(group, isSilent);
+        return !isLed && !isLedUnheard && group.lastLsn() > 0;
+    }
+
+    private static boolean hearsQuorum(ReplicationGroup group, Predicate<NodeId> isSilent) {
+        Configuration members = group.configuration();
+        return members.isQuorum(
+                members.all().stream().map(Member::node).filter(isSilent.negate()).toList());
     }
 
     /** Returns the status of the group's replica, if the shard has one. */
