@@ -251,9 +251,9 @@ public final class ArchiveAdmin {
 
     /** Returns the earliest moment that a table's setting allows. */
     public long earliestMillis(PointInTimeRecovery recovery) {
-        return new PointInTimeRecovery(
-                        recovery.periodDays(), context.pastMillis(recovery.sinceMillis()))
-                .earliestMillis(status().isPresent() ? retentionMillis() : context.wallMillis());
+        long wallMillis = context.wallMillis();
+        return EpochHistory.earliestMillis(
+                recovery, status().isPresent() ? retentionMillis() : wallMillis, wallMillis);
     }
 
     /** Returns whether this tenure has read every epoch that a backup or a window needs. */

@@ -200,7 +200,14 @@ public record EpochHistory(
                                 nowMillis - TimeUnit.DAYS.toMillis(ArchivedTables.DAYS_MIN),
                                 recovery == null
                                         ? nowMillis
-                                        : recovery.earliestMillis(nowMillis))));
+                                        : earliestMillis(recovery, nowMillis, wallMillis))));
+    }
+
+    /** Returns the earliest moment that a setting allows, whichever clock has dated it. */
+    static long earliestMillis(PointInTimeRecovery recovery, long nowMillis, long wallMillis) {
+        long sinceMillis = AdminContext.pastMillis(recovery.sinceMillis(), wallMillis);
+        return new PointInTimeRecovery(recovery.periodDays(), sinceMillis)
+                .earliestMillis(nowMillis);
     }
 
     /** Returns those of the tables that may have {@link #losses} in an epoch, in order. */

@@ -338,11 +338,11 @@ final class OtherEpochs {
                 .containsAll(poll.presentNodes())) {
             return 0;
         }
+        // The last tenure, since an earlier one may have had a clock that was ahead.
         return found.ends().stream()
                 .filter(end -> end.isOf(nodes))
                 .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
-                .reduce((_, later) ->
-                        later) // An earlier tenure may have had a clock that was ahead.
+                .reduce((_, later) -> later)
                 .orElse(0);
     }
 
