@@ -511,7 +511,7 @@ final class Draft {
         isChanged |=
                 findings.add(
                         new Finding(
-                                kind, nowMicros, Optional.of(chain.group()), lsn, detail, true));
+                                kind, endMicros(), Optional.of(chain.group()), lsn, detail, true));
     }
 
     void found(Kind kind, String detail, boolean isOpen) {

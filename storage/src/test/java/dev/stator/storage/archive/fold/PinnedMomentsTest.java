@@ -71,6 +71,21 @@ class PinnedMomentsTest {
     }
 
     @Test
+    void aLateWriteIsNotDatedByClocksThatAreDaysBehind() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.drain();
+        long rightMillis = archive.nowMicros / 1000;
+
+        archive.jump(-3 * DAY);
+        archive.upload(0, log.put(1, "late"), log.mark());
+
+        assertThat(archive.drain().findings())
+                .filteredOn(finding -> finding.kind() == Kind.LATE_WRITE)
+                .singleElement()
+                .matches(finding -> finding.foundMillis() >= rightMillis - 120_000);
+    }
+
+    @Test
     void aWriteFromAClockThatIsBehindChangesNoPin() throws IOException {
         archive.upload(0, log.put(1, "a"), log.put(2, "b"), log.mark());
         Pin pin = pinNow();
