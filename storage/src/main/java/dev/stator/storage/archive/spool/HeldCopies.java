@@ -73,6 +73,18 @@ final class HeldCopies {
             return file;
         }
 
+        /** Returns the groups that have no entry here above their given LSN. */
+        private List<GroupId> groupsWithin(Map<GroupId, Long> lsns) {
+            List<GroupId> within = new ArrayList<>();
+            stretches.forEach((group, known) -> {
+                Long lsn = lsns.get(group);
+                if (lsn != null && known.stream().allMatch(stretch -> stretch.lsn() <= lsn)) {
+                    within.add(group);
+                }
+            });
+            return within;
+        }
+
         private List<Digest> settle(GroupId group) {
             List<Digest> settled = stretches.getOrDefault(group, List.of());
             stretches.remove(group);
@@ -134,15 +146,10 @@ final class HeldCopies {
 
     /** Replaces the copies that the archivist would discard by their digests. */
     void dropFolded() throws IOException {
-        Map<GroupId, Long> reached = new TreeMap<>(reached());
+        Map<GroupId, Long> reached = reached();
         for (Held held : files) {
-            for (Map.Entry<GroupId, Long> told : reached.entrySet()) {
-                GroupId group = told.getKey();
-                long lsn = told.getValue();
-                if (held.stretches.getOrDefault(group, List.of()).stream()
-                        .allMatch(stretch -> stretch.lsn() <= lsn)) {
-                    held.settle(group).forEach(spool::give);
-                }
+            for (GroupId group : held.groupsWithin(reached)) {
+                held.settle(group).forEach(spool::give);
             }
         }
         for (Held held : List.copyOf(files)) {
