@@ -55,8 +55,8 @@ class ArchivedHistoryTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "SETTLE_ABOVE_PREPARED, 11, archive",
-        "BASE_SKIPS_ITEM, 6, archive|restores",
+        "SETTLE_ABOVE_PREPARED, 13, archive",
+        "BASE_SKIPS_ITEM, 9, archive|restores",
         "LOAD_SKIPS_ITEM, 2, restores|answers"
     })
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String checker) {

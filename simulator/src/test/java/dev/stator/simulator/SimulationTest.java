@@ -1,5 +1,16 @@
 package dev.stator.simulator;
 
+import static dev.stator.simulator.feature.Feature.ARCHIVE;
+import static dev.stator.simulator.feature.Feature.MEMBERS;
+import static dev.stator.simulator.feature.Feature.POLICIES;
+import static dev.stator.simulator.feature.Feature.REGIONS;
+import static dev.stator.simulator.feature.Feature.ROLLBACK;
+import static dev.stator.simulator.feature.Feature.SCRUB;
+import static dev.stator.simulator.feature.Feature.SPLITS;
+import static dev.stator.simulator.feature.Feature.THROTTLING;
+import static dev.stator.simulator.feature.Feature.TRIGGERS;
+import static dev.stator.simulator.feature.Feature.VECTORS;
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -8,6 +19,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.feature.Feature;
+import dev.stator.simulator.feature.Pairs;
 import dev.stator.simulator.global.GlobalHistory;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -16,8 +28,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -25,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The histories of the build: a fixed set of seeds with everything that can go wrong, and seeds
@@ -41,6 +56,18 @@ class SimulationTest {
     private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8).withOnly();
     private static final RunOptions MIXED = RunOptions.DEFAULT.withClients(3);
 
+    private static final List<Set<Feature>> MIXTURES =
+            List.of(
+                    EnumSet.of(ARCHIVE, REGIONS, TRIGGERS, POLICIES),
+                    EnumSet.of(ARCHIVE, SPLITS, VECTORS, ROLLBACK),
+                    EnumSet.of(ARCHIVE, SCRUB, MEMBERS, THROTTLING),
+                    EnumSet.of(REGIONS, SPLITS, SCRUB, ROLLBACK),
+                    EnumSet.of(REGIONS, MEMBERS, THROTTLING, VECTORS),
+                    EnumSet.of(TRIGGERS, SPLITS, THROTTLING, ROLLBACK),
+                    EnumSet.of(TRIGGERS, SCRUB, MEMBERS, VECTORS),
+                    EnumSet.of(POLICIES, SPLITS, MEMBERS, ROLLBACK),
+                    EnumSet.of(POLICIES, SCRUB, THROTTLING, VECTORS));
+
     /** Runs a history that must have no violation. */
     private static Verdict pass(long seed, RunOptions options) {
         Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
@@ -50,14 +77,35 @@ class SimulationTest {
         return verdict;
     }
 
-    static LongStream defaultSeeds() {
-        return LongStream.rangeClosed(1, SEEDS);
+    /** The first seeds have one mixture each, and all draw the features that remain. */
+    static Stream<Arguments> defaultSeeds() {
+        return IntStream.rangeClosed(1, SEEDS).mapToObj(seed -> arguments(seed, optionsOf(seed)));
     }
 
-    @ParameterizedTest
+    private static RunOptions optionsOf(int seed) {
+        RunOptions options = MIXED.without(Feature.GRAY_FAILURE);
+        if (seed > MIXTURES.size()) {
+            return options.without(REGIONS);
+        }
+        Set<Feature> mixture = MIXTURES.get(seed - 1);
+        return options.with(mixture.toArray(Feature[]::new))
+                .without(
+                        Pairs.COUNTED.stream()
+                                .filter(not(mixture::contains))
+                                .toArray(Feature[]::new));
+    }
+
+    @Test
+    void everyPairOfFeaturesIsInAMixture() {
+        Pairs pairs = new Pairs();
+        MIXTURES.forEach(pairs::add);
+        assertThat(pairs.missing()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
     @MethodSource("defaultSeeds")
-    void nothingIsViolatedWhateverGoesWrong(long seed) {
-        Verdict verdict = pass(seed, MIXED);
+    void nothingIsViolatedWhateverGoesWrong(long seed, RunOptions options) {
+        Verdict verdict = pass(seed, options);
 
         assertThat(DIGESTS.add(verdict.digest())).as("each seed has a history of its own").isTrue();
     }
@@ -82,7 +130,7 @@ class SimulationTest {
                 arguments(
                         "a log replica gets no items while its leader's clock is negative",
                         6,
-                        few.with(Feature.MEMBERS).withFaults(List.of(Fault.CRASH, Fault.DAMAGE))),
+                        few.with(MEMBERS).withFaults(List.of(Fault.CRASH, Fault.DAMAGE))),
                 arguments(
                         "a leader refuses the LSNs of its lost proposals",
                         15,
@@ -101,7 +149,7 @@ class SimulationTest {
 
     @Test
     void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
-        Verdict verdict = pass(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(Feature.SCRUB));
+        Verdict verdict = pass(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(SCRUB));
         assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
 
@@ -112,7 +160,7 @@ class SimulationTest {
                         1,
                         RunOptions.DEFAULT
                                 .withFaultSeconds(6)
-                                .withOnly(Feature.THROTTLING, Feature.TRANSACTIONS));
+                                .withOnly(THROTTLING, Feature.TRANSACTIONS));
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(
                         RareEvent.REQUEST_THROTTLED,
@@ -122,12 +170,7 @@ class SimulationTest {
 
     @Test
     void vectorSearchesAreExactWhileTheirIndexesSplit() {
-        Verdict verdict =
-                pass(
-                        1,
-                        SHORT.withFaultSeconds(4)
-                                .withClients(1)
-                                .with(Feature.VECTORS, Feature.SPLITS));
+        Verdict verdict = pass(1, SHORT.withFaultSeconds(4).withClients(1).with(VECTORS, SPLITS));
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(RareEvent.CACHED_VECTORS_SEARCHED, RareEvent.INDEX_SPLIT);
     }
@@ -137,7 +180,7 @@ class SimulationTest {
     void twoDamagedReplicasBesideALostDiskAreRepaired() {
         RunOptions damage = SHORT.withFaults(List.of(Fault.DAMAGE));
         Optional<EventCounts> found =
-                LongStream.rangeClosed(8, 68)
+                LongStream.rangeClosed(22, 82)
                         .mapToObj(seed -> pass(seed, damage))
                         .map(verdict -> verdict.extent().events())
                         .filter(events -> events.times(RareEvent.TWO_DAMAGED_BESIDE_LOST_DISK) > 0)
@@ -153,12 +196,19 @@ class SimulationTest {
                 pass(
                         level,
                         SHORT.withClients(2)
-                                .with(Feature.ROLLBACK, Feature.STREAMS)
+                                .with(ROLLBACK, Feature.STREAMS)
                                 .withUpgradeFrom(OptionalInt.of(level)));
         assertThat(verdict.extent().events().times(RareEvent.NODE_ROLLED_BACK)).isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void twoZonesServeDuringAGrayFailure(long seed) {
+        var _ = pass(seed, SHORT.withFaultSeconds(0).withClients(3).with(Feature.GRAY_FAILURE));
+    }
+
     @Test
+    @Tag("soak")
     void allFeaturesRunInOneHistory() {
         Feature[] all = EnumSet.complementOf(EnumSet.of(Feature.RECOVERY)).toArray(Feature[]::new);
         Verdict verdict =
@@ -174,7 +224,7 @@ class SimulationTest {
 
     @Test
     void oneSeedIsOneHistory() {
-        assertThat(history(4)).isEqualTo(history(4));
+        assertThat(history(8)).isEqualTo(history(8));
     }
 
     /** All that a seed prints. */
@@ -183,7 +233,9 @@ class SimulationTest {
         Verdict verdict =
                 new SimulationRun(
                                 seed,
-                                SHORT.withFaultSeconds(3).withClients(1).with(Feature.REGIONS),
+                                SHORT.withFaultSeconds(3)
+                                        .withClients(1)
+                                        .withIncident(GlobalHistory.Incident.DELETED),
                                 new Trace(10_000, lines::add))
                         .run();
         lines.addAll(verdict.summary());

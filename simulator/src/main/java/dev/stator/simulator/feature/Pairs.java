@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** Counts the histories in which two features were both at work while faults struck. */
 public final class Pairs {
-    private static final List<Feature> COUNTED =
+    public static final List<Feature> COUNTED =
             Arrays.stream(Feature.values()).filter(each -> each.sign().isPresent()).toList();
 
     private final long[][] histories = new long[COUNTED.size()][COUNTED.size()];
