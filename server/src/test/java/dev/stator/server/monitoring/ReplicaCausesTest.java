@@ -108,14 +108,19 @@ class ReplicaCausesTest {
         return new ReplicaCauses("n0", id(0), replicas, hearing).addTo(MetricAlarms.of(all));
     }
 
-    @Test
-    void aLeaderThatAnswersThroughARelayIsALeader() {
-        ReplicaStatus follower = replica(1, false, new Ballot(1, id(1)), false, true, _ -> false);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderThatAnswersThroughARelayIsALeader(boolean wasEverHeard) {
+        Ballot ballot = wasEverHeard ? new Ballot(1, id(1)) : Ballot.NONE;
+        ReplicaStatus follower = replica(1, false, ballot, false, true, _ -> false);
         Predicate<NodeId> isLeader = id(1)::equals;
 
         assertThat(new Hearing(() -> ALL, isLeader.negate(), isLeader).hasLeader(follower))
                 .isTrue();
         assertThat(new Hearing(() -> ALL, isLeader.negate(), _ -> false).hasLeader(follower))
+                .isFalse();
+        assertThat(new Hearing(() -> ALL, id(0)::equals, isLeader).hasLeader(follower))
+                .as("without a quorum")
                 .isFalse();
     }
 
