@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What counts as an outage at a follower that no longer hears its leader. */
+/** What counts as an outage at a follower that does not hear its leader. */
 class LeaderlessTest extends FollowerFixture {
     private static final long LATER_NANOS = 10_000_000_000L;
 

@@ -52,12 +52,8 @@ public record Hearing(
             return replica.serves();
         }
         Ballot ballot = replica.leaderBallot();
-        boolean hearsLeader = !ballot.equals(Ballot.NONE) && hears.test(ballot.owner());
-        return (hearsLeader || hasRelayedMember(replica)) && hearsQuorumOf(replica);
-    }
-
-    /** That member may lead unheard. If nobody leads, a member that hears all says so. */
-    private boolean hasRelayedMember(ReplicaStatus replica) {
-        return replica.configuration().members().stream().map(Member::node).anyMatch(isRelayed);
+        return !ballot.equals(Ballot.NONE)
+                && (hears.test(ballot.owner()) || isRelayed.test(ballot.owner()))
+                && hearsQuorumOf(replica);
     }
 }

@@ -108,11 +108,9 @@ class ReplicaCausesTest {
         return new ReplicaCauses("n0", id(0), replicas, hearing).addTo(MetricAlarms.of(all));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aLeaderThatAnswersThroughARelayIsALeader(boolean wasEverHeard) {
-        Ballot ballot = wasEverHeard ? new Ballot(1, id(1)) : Ballot.NONE;
-        ReplicaStatus follower = replica(1, false, ballot, false, true, _ -> false);
+    @Test
+    void aLeaderThatAnswersThroughARelayIsALeader() {
+        ReplicaStatus follower = replica(1, false, new Ballot(1, id(1)), false, true, _ -> false);
         Predicate<NodeId> isLeader = id(1)::equals;
 
         assertThat(new Hearing(() -> ALL, isLeader.negate(), isLeader).hasLeader(follower))
@@ -121,6 +119,16 @@ class ReplicaCausesTest {
                 .isFalse();
         assertThat(new Hearing(() -> ALL, id(0)::equals, isLeader).hasLeader(follower))
                 .as("without a quorum")
+                .isFalse();
+    }
+
+    /** The member that hears all may have no replica, and then nobody else would tell. */
+    @Test
+    void aReplicaThatKnowsNoLeaderLacksOneBesideABrokenLink() {
+        ReplicaStatus restarted = replica(1, false, Ballot.NONE, false, true, _ -> false);
+        Predicate<NodeId> isRelayed = id(1)::equals;
+
+        assertThat(new Hearing(() -> ALL, isRelayed.negate(), isRelayed).hasLeader(restarted))
                 .isFalse();
     }
 
