@@ -34,11 +34,17 @@ class ArchiveChecksTest {
 
     private static String backUp(DynamoDbClient client, String table) {
         new KeyedTable(table, "p").createAndWait(client);
-        client.putItem(put -> put.tableName(table).item(Map.of("p", AttributeValue.fromS("a"))));
+        put(client, table, "before");
         String arn = AccountContents.backUp(client, table, "of-" + table);
-        // A new full copy of an unchanged table would repair its backup.
-        client.putItem(put -> put.tableName(table).item(Map.of("p", AttributeValue.fromS("b"))));
+        // A new full copy of an unchanged partition would repair the backup.
+        put(client, table, "after");
         return arn;
+    }
+
+    private static void put(DynamoDbClient client, String table, String value) {
+        Map<String, AttributeValue> item =
+                Map.of("p", AttributeValue.fromS("a"), "v", AttributeValue.fromS(value));
+        client.putItem(put -> put.tableName(table).item(item));
     }
 
     private String archiveIn(Path place) throws Exception {
