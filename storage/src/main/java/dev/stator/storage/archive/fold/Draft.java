@@ -516,7 +516,7 @@ final class Draft {
 
     void found(Kind kind, String detail, boolean isOpen) {
         isChanged |=
-                findings.add(new Finding(kind, nowMicros, Optional.empty(), 0, detail, isOpen));
+                findings.add(new Finding(kind, endMicros(), Optional.empty(), 0, detail, isOpen));
     }
 
     /** Returns whether a window may need a log object that was bad when its turn came. */

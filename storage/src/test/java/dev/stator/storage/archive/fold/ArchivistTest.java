@@ -330,6 +330,23 @@ class ArchivistTest {
     }
 
     @Test
+    void aBadLogObjectIsNotDatedByClocksThatAreDaysBehind() throws IOException {
+        uploadAndFold(1, "a");
+        long rightMillis = archive.nowMicros / 1000;
+
+        archive.jump(-3 * DAY);
+        ArchiveRecord.Entry entry = log.put(2, "b");
+        store.flipBit(archive.upload(2, entry));
+        archive.upload(1, entry, log.mark());
+        archive.drain();
+
+        assertThat(archive.drainAfter(HOLE_WAIT).findings())
+                .filteredOn(finding -> finding.kind() == Kind.OBJECT_ALTERED)
+                .singleElement()
+                .matches(finding -> finding.foundMillis() >= rightMillis - 120_000);
+    }
+
+    @Test
     void everyAlteredByteOfAPartIsFound() throws IOException {
         uploadAndFold(1, "a");
         Epoch epoch = archive.epoch();
