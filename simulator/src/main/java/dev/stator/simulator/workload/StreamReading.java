@@ -18,6 +18,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -273,6 +274,8 @@ public final class StreamReading {
     }
 
     private void followChildren(Shard parent) {
+        Simulation simulation = workload.cluster().simulation();
+        boolean isCurrent = workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
         ask(
                 new DescribeStreamRequest(
                         parent.arn,
@@ -283,10 +286,14 @@ public final class StreamReading {
                 found -> {
                     List<StreamDescription.Shard> children = found.streamDescription().shards();
                     if (children.isEmpty() && !finishing) {
+                        if (!isCurrent) { // A former leader of the control plane may have answered.
+                            simulation.after(PAUSE_NANOS, () -> followChildren(parent));
+                            return;
+                        }
                         workload.checkers().streams().childless(parent.id);
                     }
                     for (StreamDescription.Shard child : children) {
-                        workload.cluster().simulation().happened(RareEvent.SHARD_FOLLOWED);
+                        simulation.happened(RareEvent.SHARD_FOLLOWED);
                         shards.add(
                                 new Shard(
                                         parent.table,
