@@ -2,6 +2,9 @@ package dev.stator.simulator.engine;
 
 /** The time of day on one machine, in milliseconds since 1970. It may jump either way. */
 public final class WallClock {
+    /** How far a clock may be off, either way, without having an error. */
+    public static final long SKEW_MILLIS_MAX = 5_000;
+
     private static final long START_MILLIS = 1_700_000_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000;
 

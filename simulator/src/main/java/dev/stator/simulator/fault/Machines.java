@@ -7,6 +7,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.util.ArrayList;
@@ -292,7 +293,7 @@ final class Machines {
         SimulatedNode node = anyNode();
         changeRateWithinBound(node);
         if (random.nextInt(3) == 0) {
-            long skew = random.nextLong(-5_000, 5_000);
+            long skew = random.nextLong(-WallClock.SKEW_MILLIS_MAX, WallClock.SKEW_MILLIS_MAX);
             simulation.note("the wall clock of " + node.name() + " is off by " + skew + " ms");
             simulation.happened(RareEvent.WALL_CLOCK_JUMPED);
             node.wallClock().setSkewMillis(skew);

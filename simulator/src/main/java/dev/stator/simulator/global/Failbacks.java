@@ -24,8 +24,11 @@ import java.util.stream.IntStream;
 /** The incidents in which a region looks right and is not: by its clock, its link, or as a copy. */
 record Failbacks(
         Script script, SimulatedLink link, LinkTap tap, Clients clients, List<Region> regions) {
+    private static final long PAUSE_NANOS = 5 * Script.SECOND;
+
     /** More than the clocks of two regions differ while they are right. */
-    private static final long LATER_NANOS = 5 * Script.SECOND;
+    private static final long LATER_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(2 * WallClock.SKEW_MILLIS_MAX);
 
     /** A poll fits, and no write does. */
     private static final int SMALL_CALL_BYTES = 90;
@@ -41,7 +44,7 @@ record Failbacks(
         victim.setClockErrors(TimeUnit.HOURS.toMillis(12));
         script.pass(2 * Script.SECOND);
         victim.setClockErrors(0);
-        script.pass(LATER_NANOS);
+        script.pass(PAUSE_NANOS);
         link.isolate(victim);
         write(victim, "jumped");
         script.pass(LATER_NANOS);
@@ -112,7 +115,7 @@ record Failbacks(
         Instant restored =
                 Instant.ofEpochMilli(
                         WallClock.trueMillis(script.simulation()) + victim.aheadMillisMax());
-        script.pass(LATER_NANOS);
+        script.pass(PAUSE_NANOS);
         link.reconnect();
         script.until(
                 victim.name + " says that it has caught up",
@@ -136,7 +139,7 @@ record Failbacks(
     /** The copy must neither send its writes nor change a table of the others. */
     void startSecondCluster(RemoteRegion victim, PlantedBug bug) {
         SimulatedCluster copy = victim.copyAside();
-        script.pass(LATER_NANOS);
+        script.pass(PAUSE_NANOS);
         victim.startAside(
                 copy,
                 process ->
@@ -163,7 +166,7 @@ record Failbacks(
         script.simulation().happened(RareEvent.DUPLICATE_REFUSED);
         for (ApiRequest change : changes) {
             send(copy, change);
-            script.pass(LATER_NANOS);
+            script.pass(PAUSE_NANOS);
         }
         copy.nodes().forEach(SimulatedNode::destroy);
     }
