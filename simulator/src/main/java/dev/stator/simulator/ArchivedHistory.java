@@ -19,6 +19,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.ObjectStoreFaults;
 import dev.stator.simulator.fault.Swarm;
@@ -45,12 +46,13 @@ import java.util.stream.Stream;
 final class ArchivedHistory {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_EVERY_NANOS = SECOND;
+    private static final long FIRST_RESTORE_NANOS_MAX = 20 * SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
 
     private static final long CONFIRM_NANOS = 5 * SECOND;
 
     /** The faults set wall clocks off by less than this. */
-    private static final long SKEW_NANOS = 5_100 * SECOND / 1_000;
+    private static final long SKEW_NANOS = (WallClock.SKEW_MILLIS_MAX + 100) * SECOND / 1_000;
 
     /** A timestamp may be raised above that of an earlier write in the same millisecond. */
     private static final long NO_SKEW_NANOS = 5 * SECOND / 1_000;
@@ -114,6 +116,14 @@ final class ArchivedHistory {
     void startClient(Optional<VectorClient> vectors) {
         client.start(vectors);
         watch();
+    }
+
+    void awaitFirstRestore() {
+        if (cluster.versions().isInForce(FeatureLevel.RESTORES)) {
+            simulation.runUntil(
+                    () -> simulation.events().times(RareEvent.TABLE_RESTORED) > 0,
+                    FIRST_RESTORE_NANOS_MAX);
+        }
     }
 
     void startFaults() {

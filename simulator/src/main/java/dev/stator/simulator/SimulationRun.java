@@ -122,6 +122,9 @@ public final class SimulationRun {
                 if (mixture.has(Feature.GRAY_FAILURE)) {
                     mixture.runGrayFailure();
                 }
+                if (mixture.has(Feature.RESTORES)) {
+                    mixture.archive.orElseThrow().awaitFirstRestore();
+                }
                 runFaults();
                 runCalm();
                 stopClients();

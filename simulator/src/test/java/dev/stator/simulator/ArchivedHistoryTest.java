@@ -27,11 +27,12 @@ class ArchivedHistoryTest {
     @Test
     void partitionsAreRebuiltAndTablesRestored() {
         long seed = 1;
-        RunOptions options = SHORT.withFaultSeconds(10).with(Feature.SCRUB);
+        RunOptions options = SHORT.with(Feature.RESTORES, Feature.SCRUB);
         Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
 
         assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
         assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
+        assertThat(verdict.extent().met()).as("at work under faults").contains(Feature.ARCHIVE);
     }
 
     /** The search passes over histories in which leaders hand over. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public enum Feature {
     /** An archive in a failing object store, with backups and restores. */
     ARCHIVE(3, RareEvent.ITEMS_RESTORED),
+
+    /** The archive has its full copies before faults begin, so that restores run under them. */
+    RESTORES(6),
     TRIGGERS(4, RareEvent.FUNCTION_CALLED),
 
     /** One or two more clusters, which share a global table with this one. */
@@ -71,7 +74,7 @@ public enum Feature {
         return switch (this) {
             case TRIGGERS -> Optional.of(STREAMS);
             case ROLLBACK -> Optional.of(UPGRADE);
-            case RECOVERY -> Optional.of(ARCHIVE);
+            case RESTORES, RECOVERY -> Optional.of(ARCHIVE);
             default -> Optional.empty();
         };
     }
