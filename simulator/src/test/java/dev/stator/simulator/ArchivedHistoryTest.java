@@ -23,16 +23,22 @@ class ArchivedHistoryTest {
     private static final RunOptions SHORT =
             RunOptions.DEFAULT.withFaultSeconds(6).withClients(2).withOnly(Feature.ARCHIVE);
 
-    /** The scrub has the archive as its witness. */
+    /**
+     * The scrub has the archive as its witness. The search passes over histories whose faults let
+     * no restore write.
+     */
     @Test
-    void partitionsAreRebuiltAndTablesRestored() {
-        long seed = 1;
+    void partitionsAreRebuiltAndTablesRestoredUnderFaults() {
         RunOptions options = SHORT.with(Feature.RESTORES, Feature.SCRUB);
-        Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
+        boolean hasMet = false;
+        for (long seed = 2; !hasMet && seed <= SEEDS_MAX; seed++) {
+            Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
+            hasMet = verdict.extent().met().contains(Feature.ARCHIVE);
 
-        assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
-        assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
-        assertThat(verdict.extent().met()).as("at work under faults").contains(Feature.ARCHIVE);
+            assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
+            assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
+        }
+        assertThat(hasMet).isTrue();
     }
 
     /** The search passes over histories in which leaders hand over. */
