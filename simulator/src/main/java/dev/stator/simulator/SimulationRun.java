@@ -174,6 +174,7 @@ public final class SimulationRun {
     }
 
     private void runCalm() {
+        workload.easeFloods();
         checkers.progress().calm();
         checkers.expiries().calm();
         simulation.runFor(ProgressChecker.RECOVERY_NANOS);

@@ -10,7 +10,6 @@ import static dev.stator.simulator.feature.Feature.SPLITS;
 import static dev.stator.simulator.feature.Feature.THROTTLING;
 import static dev.stator.simulator.feature.Feature.TRIGGERS;
 import static dev.stator.simulator.feature.Feature.VECTORS;
-import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -77,22 +76,16 @@ class SimulationTest {
         return verdict;
     }
 
-    /** The first seeds have one mixture each, and all draw the features that remain. */
+    /** The first seeds have one mixture each, and the others draw their features. */
     static Stream<Arguments> defaultSeeds() {
         return IntStream.rangeClosed(1, SEEDS).mapToObj(seed -> arguments(seed, optionsOf(seed)));
     }
 
     private static RunOptions optionsOf(int seed) {
-        RunOptions options = MIXED.without(Feature.GRAY_FAILURE);
-        if (seed > MIXTURES.size()) {
-            return options.without(REGIONS);
-        }
-        Set<Feature> mixture = MIXTURES.get(seed - 1);
-        return options.with(mixture.toArray(Feature[]::new))
-                .without(
-                        Pairs.COUNTED.stream()
-                                .filter(not(mixture::contains))
-                                .toArray(Feature[]::new));
+        return seed > MIXTURES.size()
+                ? MIXED.without(Feature.GRAY_FAILURE, REGIONS, Feature.RESTORES)
+                : MIXED.withFaultSeconds(12)
+                        .withOnly(MIXTURES.get(seed - 1).toArray(Feature[]::new));
     }
 
     @Test

@@ -21,11 +21,13 @@ final class FloodClient {
     private static final int WRITES_MAX = 40;
     private static final int DELTA_MAX = 1_000;
     private static final int PAUSE_MILLIS_MAX = 600;
+    private static final int EASED_PAUSE_MILLIS_MAX = 6_000;
 
     private final Workload workload;
     private final SplittableRandom random;
     private final int home;
     private int underWay;
+    private int pauseMillisMax = PAUSE_MILLIS_MAX;
 
     FloodClient(Workload workload, int home) {
         this.workload = workload;
@@ -37,10 +39,14 @@ final class FloodClient {
         return underWay > 0;
     }
 
+    void ease() {
+        pauseMillisMax = EASED_PAUSE_MILLIS_MAX;
+    }
+
     void start() {
         workload.cluster()
                 .simulation()
-                .after((1 + random.nextInt(PAUSE_MILLIS_MAX)) * MILLIS, this::flood);
+                .after((1 + random.nextInt(pauseMillisMax)) * MILLIS, this::flood);
     }
 
     private void flood() {

@@ -297,6 +297,11 @@ public final class Workload {
         eventualClients.forEach(EventualClient::start);
     }
 
+    /** Floods are costly, and without faults few leaders are lost under one. */
+    public void easeFloods() {
+        floodClients.forEach(FloodClient::ease);
+    }
+
     /** Lets every client end what it has begun, and begin nothing more. */
     public void stop() {
         running = false;
