@@ -96,14 +96,15 @@ final class ScrubbedHistory {
         }
         WrongRow row = wrong;
         if (row != null) {
-            simulation.runUntil(() -> isHealed(row), HEALING_NANOS_MAX);
-            if (!simulation.stopped() && !isHealed(row)) {
+            simulation.runUntil(() -> isHealed(row) || hasLeft(row), HEALING_NANOS_MAX);
+            if (isHealed(row)) {
+                simulation.happened(RareEvent.SCRUB_HEALED);
+            } else if (!simulation.stopped() && !hasLeft(row)) {
                 violations.add(
                         Property.SCRUB,
                         "the wrong row of group %s on %s is not healed"
                                 .formatted(row.group(), row.node().name()));
             }
-            simulation.happened(RareEvent.SCRUB_HEALED);
         }
         scrub.rest(true);
     }
@@ -163,6 +164,11 @@ final class ScrubbedHistory {
                     "a row of group %s on %s becomes wrong".formatted(group.group(), node.name()));
             wrong = new WrongRow(group.group(), node, write.key(), right);
         }
+    }
+
+    /** A drain may take the replica away first. The comparison of replicas shows a copied row. */
+    private static boolean hasLeft(WrongRow row) {
+        return row.node().replica(row.group()).isEmpty();
     }
 
     private boolean isHealed(WrongRow row) {
