@@ -1,6 +1,7 @@
 package dev.stator.simulator;
 
 import static dev.stator.simulator.feature.Feature.ARCHIVE;
+import static dev.stator.simulator.feature.Feature.EXPIRY;
 import static dev.stator.simulator.feature.Feature.MEMBERS;
 import static dev.stator.simulator.feature.Feature.POLICIES;
 import static dev.stator.simulator.feature.Feature.REGIONS;
@@ -8,8 +9,10 @@ import static dev.stator.simulator.feature.Feature.ROLLBACK;
 import static dev.stator.simulator.feature.Feature.SCRUB;
 import static dev.stator.simulator.feature.Feature.SPLITS;
 import static dev.stator.simulator.feature.Feature.THROTTLING;
+import static dev.stator.simulator.feature.Feature.TRANSACTIONS;
 import static dev.stator.simulator.feature.Feature.TRIGGERS;
 import static dev.stator.simulator.feature.Feature.VECTORS;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -55,17 +58,18 @@ class SimulationTest {
     private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8).withOnly();
     private static final RunOptions MIXED = RunOptions.DEFAULT.withClients(3);
 
+    /** Archives and regions take long to come to rest, so their seeds are of small clusters. */
     private static final List<Set<Feature>> MIXTURES =
             List.of(
                     EnumSet.of(ARCHIVE, REGIONS, TRIGGERS, POLICIES),
-                    EnumSet.of(ARCHIVE, SPLITS, VECTORS, ROLLBACK),
-                    EnumSet.of(ARCHIVE, SCRUB, MEMBERS, THROTTLING),
-                    EnumSet.of(REGIONS, SPLITS, SCRUB, ROLLBACK),
-                    EnumSet.of(REGIONS, MEMBERS, THROTTLING, VECTORS),
-                    EnumSet.of(TRIGGERS, SPLITS, THROTTLING, ROLLBACK),
-                    EnumSet.of(TRIGGERS, SCRUB, MEMBERS, VECTORS),
                     EnumSet.of(POLICIES, SPLITS, MEMBERS, ROLLBACK),
-                    EnumSet.of(POLICIES, SCRUB, THROTTLING, VECTORS));
+                    EnumSet.of(REGIONS, SPLITS, SCRUB, ROLLBACK),
+                    EnumSet.of(POLICIES, SCRUB, THROTTLING, VECTORS),
+                    EnumSet.of(TRIGGERS, SCRUB, MEMBERS, VECTORS, TRANSACTIONS),
+                    EnumSet.of(TRIGGERS, SPLITS, THROTTLING, ROLLBACK, EXPIRY),
+                    EnumSet.of(REGIONS, MEMBERS, THROTTLING, VECTORS),
+                    EnumSet.of(ARCHIVE, SPLITS, VECTORS, ROLLBACK),
+                    EnumSet.of(ARCHIVE, SCRUB, MEMBERS, THROTTLING));
 
     /** Runs a history that must have no violation. */
     private static Verdict pass(long seed, RunOptions options) {
@@ -91,7 +95,9 @@ class SimulationTest {
     @Test
     void everyPairOfFeaturesIsInAMixture() {
         Pairs pairs = new Pairs();
-        MIXTURES.forEach(pairs::add);
+        for (Set<Feature> mixture : MIXTURES) {
+            pairs.add(mixture.stream().filter(Pairs.COUNTED::contains).collect(toSet()));
+        }
         assertThat(pairs.missing()).isEmpty();
     }
 
@@ -149,11 +155,7 @@ class SimulationTest {
     @Test
     void nothingIsViolatedWhileTablesAndPartitionsThrottle() {
         Verdict verdict =
-                pass(
-                        1,
-                        RunOptions.DEFAULT
-                                .withFaultSeconds(6)
-                                .withOnly(THROTTLING, Feature.TRANSACTIONS));
+                pass(1, RunOptions.DEFAULT.withFaultSeconds(6).withOnly(THROTTLING, TRANSACTIONS));
         assertThat(verdict.extent().events().holes())
                 .doesNotContain(
                         RareEvent.REQUEST_THROTTLED,
