@@ -66,10 +66,13 @@ final class CaughtUpChecker {
         if (claim.lag().caughtUp()) {
             simulation.happened(RareEvent.CAUGHT_UP_CHECKED);
         }
+        // Below feature level 11 a region believes the peer's clock.
+        long aheadMillis =
+                region.aheadMillisMax()
+                        + (region.cluster().versions().isUpgrade() ? peer.aheadMillisMax() : 0);
         peer.replica.checkArrived(
                 region.replica,
                 log,
-                claim.receivedUpTo().map(Instant::toEpochMilli).orElseThrow()
-                        - region.aheadMillisMax());
+                claim.receivedUpTo().map(Instant::toEpochMilli).orElseThrow() - aheadMillis);
     }
 }
