@@ -324,9 +324,19 @@ public final class GrayFailureChecker {
     }
 
     private boolean isAllowed(SimulatedNode router, long calledNanos, ApiError error) {
-        return (failure.isOfOneLink() && !hasRelays)
-                || (error instanceof ApiError.InternalServerError
-                        && writes.take(router.id(), write -> excuses(write, calledNanos)));
+        if (failure.isOfOneLink() && !hasRelays) {
+            return true;
+        }
+        if (error instanceof ApiError.InternalServerError) {
+            return writes.take(router.id(), write -> excuses(write, calledNanos));
+        }
+        // A cluster's first transaction creates the ledger, and has done nothing if that is lost.
+        return !hasRelays
+                && writes.take(
+                        router.id(),
+                        write ->
+                                write.group().equals(GroupId.SYSTEM)
+                                        && excuses(write, calledNanos));
     }
 
     private boolean excuses(OpenWrites.Write write, long calledNanos) {
