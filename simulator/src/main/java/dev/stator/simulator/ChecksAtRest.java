@@ -210,15 +210,24 @@ final class ChecksAtRest {
                 && ReplicasEqualChecker.lagging(cluster, groups()).isEmpty();
     }
 
-    /** Replicas move and catch up at a bounded rate, so the time begins anew while they do. */
+    /**
+     * Replicas move, catch up and fetch records at a bounded rate, so the time begins anew while
+     * they do.
+     */
     private void awaitBesideMoves(BooleanSupplier condition, long nanosMax) {
+        long records = 0;
         for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
             long before = configurationLsns();
             long behind = entriesBehind();
             simulation.runUntil(condition, nanosMax);
-            if (simulation.stopped()
-                    || condition.getAsBoolean()
-                    || (configurationLsns() == before && entriesBehind() >= behind)) {
+            if (simulation.stopped() || condition.getAsBoolean()) {
+                return;
+            }
+            long recordsBefore = records;
+            records = HealedRecordsChecker.recordsOfLacking(cluster);
+            if (configurationLsns() == before
+                    && entriesBehind() >= behind
+                    && records == recordsBefore) {
                 return;
             }
         }

@@ -33,6 +33,19 @@ public final class HealedRecordsChecker {
                 .noneMatch(ReplicaStatus::lacksRecords);
     }
 
+    /** Returns how many records those replicas have that say that they lack some. */
+    public static long recordsOfLacking(SimulatedCluster cluster) {
+        long records = 0;
+        for (SimulatedNode node : cluster.nodes()) {
+            for (ReplicaStatus replica : node.replicas()) {
+                if (replica.lacksRecords()) {
+                    records += lsns(List.of(node), replica.group()).size();
+                }
+            }
+        }
+        return records;
+    }
+
     public static void check(SimulatedCluster cluster, Violations violations) {
         SortedMap<GroupId, SortedSet<Long>> anywhere = new TreeMap<>();
         for (SimulatedNode node : cluster.nodes()) {
