@@ -49,6 +49,9 @@ final class ArchivedHistory {
     private static final long FIRST_RESTORE_NANOS_MAX = 20 * SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
 
+    /** In log objects. A bulk load can leave tens of thousands. */
+    private static final long WORKED_OFF_MIN = 1_000;
+
     private static final long CONFIRM_NANOS = 5 * SECOND;
 
     /** The faults set wall clocks off by less than this. */
@@ -234,7 +237,10 @@ final class ArchivedHistory {
         if (!hasArchive()) {
             return;
         }
-        simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
+        Deadline deadline = new Deadline();
+        while (client.unfinished().isPresent() && !deadline.hasPassed()) {
+            simulation.runUntil(() -> client.unfinished().isEmpty(), deadline.leftNanos());
+        }
 
         if (!simulation.stopped()) {
             client.unfinished()
@@ -245,6 +251,31 @@ final class ArchivedHistory {
                                             + checker.status()
                                                     .map(Words::of)
                                                     .orElse("no archivist has its epoch open")));
+        }
+    }
+
+    /** The time to catch up. It begins anew if the archivist has worked off part of a backlog. */
+    private final class Deadline {
+        private long endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
+        private long backlog = logObjects();
+
+        boolean hasPassed() {
+            if (leftNanos() <= 0) {
+                long before = backlog;
+                backlog = logObjects();
+                if (before - backlog >= WORKED_OFF_MIN) {
+                    endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
+                }
+            }
+            return simulation.stopped() || leftNanos() <= 0;
+        }
+
+        long leftNanos() {
+            return endNanos - simulation.nowNanos();
+        }
+
+        private long logObjects() {
+            return archive.place().names().stream().filter(name -> name.contains("/logs/")).count();
         }
     }
 
@@ -266,9 +297,9 @@ final class ArchivedHistory {
                                 archive.archivesAll() || client.hasEnabled(group.tableId()))
                         .map(ReplicaDescriptor::group)
                         .toList();
-        long endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
+        Deadline deadline = new Deadline();
         Optional<String> obstacle = checker.rebuild(groups);
-        while (obstacle.isPresent() && !simulation.stopped() && simulation.nowNanos() < endNanos) {
+        while (obstacle.isPresent() && !deadline.hasPassed()) {
             simulation.runFor(SECOND);
             obstacle = checker.rebuild(groups);
         }
