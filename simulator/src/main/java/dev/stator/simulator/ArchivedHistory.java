@@ -180,11 +180,17 @@ final class ArchivedHistory {
 
     private void watch() {
         if (!isOver) {
-            copesWithClocks |=
-                    !wasAClockWrong() && cluster.versions().isInForce(FeatureLevel.DATINGS);
+            copesWithClocks |= !wasAClockWrong() && areEntriesDated();
             checker.status().ifPresent(this::watch);
             simulation.after(random.nextLong(2 * READ_EVERY_NANOS), this::watch);
         }
+    }
+
+    /** Without an upgrade, the shards of some histories run at a lower level than their nodes. */
+    private boolean areEntriesDated() {
+        return cluster.versions().isUpgrade()
+                ? cluster.versions().isInForce(FeatureLevel.DATINGS)
+                : cluster.setup().usual().snapshotLevel() >= FeatureLevel.DATINGS;
     }
 
     private void watch(ArchiveStatus status) {
