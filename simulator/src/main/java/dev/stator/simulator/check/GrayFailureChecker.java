@@ -310,7 +310,7 @@ public final class GrayFailureChecker {
         if (!lasts()
                 || dueNanos - beganNanos < FAILOVER_NANOS
                 || failure.isSick(router)
-                || isAllowed(router, calledNanos, error)) {
+                || isAllowed(router, operation, calledNanos, error)) {
             return;
         }
         violated(
@@ -323,7 +323,8 @@ public final class GrayFailureChecker {
                         error.message()));
     }
 
-    private boolean isAllowed(SimulatedNode router, long calledNanos, ApiError error) {
+    private boolean isAllowed(
+            SimulatedNode router, Operation operation, long calledNanos, ApiError error) {
         if (failure.isOfOneLink() && !hasRelays) {
             return true;
         }
@@ -332,6 +333,7 @@ public final class GrayFailureChecker {
         }
         // A cluster's first transaction creates the ledger, and has done nothing if that is lost.
         return !hasRelays
+                && operation == Operation.TRANSACT_WRITE_ITEMS
                 && writes.take(
                         router.id(),
                         write ->

@@ -1,10 +1,13 @@
 package dev.stator.simulator.global;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Asks each region how far it has received its peers' writes, and holds that against the data. */
 final class CaughtUpChecker {
@@ -12,6 +15,10 @@ final class CaughtUpChecker {
 
     private final Simulation simulation;
     private final List<Region> regions;
+
+    /** How far a peer's clock was ahead while a region believed it, by region and peer. */
+    private final Map<List<Region>, Long> believedMillis = new HashMap<>();
+
     private boolean isRunning = true;
 
     CaughtUpChecker(Simulation simulation, List<Region> regions) {
@@ -32,6 +39,7 @@ final class CaughtUpChecker {
                 PERIOD_NANOS,
                 () -> {
                     if (isRunning) {
+                        noteBelievedClocks(region);
                         String log = region.replica.logName();
                         region.send(
                                 Region.LISTING,
@@ -42,6 +50,13 @@ final class CaughtUpChecker {
                         askLater(region);
                     }
                 });
+    }
+
+    private void noteBelievedClocks(Region region) {
+        if (!region.cluster().versions().isInForce(FeatureLevel.FAILBACK)) {
+            regions.forEach(
+                    peer -> believedMillis.put(List.of(region, peer), peer.aheadMillisMax()));
+        }
     }
 
     /**
@@ -66,10 +81,8 @@ final class CaughtUpChecker {
         if (claim.lag().caughtUp()) {
             simulation.happened(RareEvent.CAUGHT_UP_CHECKED);
         }
-        // Below feature level 11 a region believes the peer's clock.
         long aheadMillis =
-                region.aheadMillisMax()
-                        + (region.cluster().versions().isUpgrade() ? peer.aheadMillisMax() : 0);
+                region.aheadMillisMax() + believedMillis.getOrDefault(List.of(region, peer), 0L);
         peer.replica.checkArrived(
                 region.replica,
                 log,
