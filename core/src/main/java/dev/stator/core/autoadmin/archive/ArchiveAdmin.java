@@ -20,6 +20,7 @@ import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.time.Instant;
@@ -38,6 +39,9 @@ import java.util.stream.Stream;
  */
 public final class ArchiveAdmin {
     private static final long ACCEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    /** For so long after its creation, an archived table may lack a window although all is well. */
+    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private static final ControlCall.ArchiveChecked NO_ARCHIVE =
             ControlCall.ArchiveChecked.failed(
@@ -71,9 +75,17 @@ public final class ArchiveAdmin {
         return isAvailable() && control.orElseThrow().tables().contains(table);
     }
 
-    /** Returns whether every table is archived, with or without point-in-time recovery. */
-    public boolean archivesAll() {
-        return context.host().archive().filter(ArchivePort::archivesAll).isPresent();
+    /**
+     * Returns whether a table is young, and was archived from its creation on. Only such a table is
+     * sure to get its moments while it has no window: that of an older one begins with a base.
+     */
+    public boolean awaitsWindowFromCreation(TableDescriptor table) {
+        EpochRecord epoch = context.records().epoch();
+        long createdMillis = table.identity().createdAtMillis();
+        return context.host().archive().filter(ArchivePort::archivesAll).isPresent()
+                && epoch.exists()
+                && createdMillis >= context.pastMillis(epoch.sinceMillis())
+                && context.wallMillis() - createdMillis < YOUNG_MILLIS;
     }
 
     /** Returns the epoch to read from, once it is known to hold this cluster's history. */

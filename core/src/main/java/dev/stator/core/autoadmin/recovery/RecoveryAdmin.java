@@ -38,12 +38,6 @@ public final class RecoveryAdmin {
 
     private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * For so long after it has begun to be archived, a table may lack a window although all is
-     * well.
-     */
-    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
-
     private final AdminContext context;
     private final ArchiveAdmin archive;
     private final TableAdmin tables;
@@ -175,10 +169,6 @@ public final class RecoveryAdmin {
                         : times.earliestMillis() - 1_000); // A client may send whole seconds.
     }
 
-    private boolean isYoung(long sinceMillis) {
-        return context.wallMillis() - sinceMillis < YOUNG_MILLIS;
-    }
-
     private RestorableTimes times(TableDescriptor table, long floorMillis) {
         return RestorableTimes.of(archive.restorable(table.id()), context.pastMillis(floorMillis));
     }
@@ -301,10 +291,6 @@ public final class RecoveryAdmin {
                 .ifPresent(create -> tables.createForOperator(create, reply));
     }
 
-    /**
-     * Without a window, only a table that was archived from its creation on is sure to get the
-     * moment.
-     */
     private Optional<ApiError> refusal(
             TableDescriptor source, RestorableTimes times, long atMillis, long untilMillis) {
         if (isOpening(source.id(), atMillis)) {
@@ -314,7 +300,7 @@ public final class RecoveryAdmin {
         boolean lacksBase =
                 archive.window(source.id()).isEmpty()
                         && times.window().filter(window -> window.contains(atMicros)).isEmpty()
-                        && !(archive.archivesAll() && isYoung(source.identity().createdAtMillis()));
+                        && !archive.awaitsWindowFromCreation(source);
         return times.refusal(atMillis, untilMillis)
                 .<ApiError>map(error ->
                         new ApiError.InvalidRestoreTime(

@@ -19,9 +19,6 @@ import java.util.concurrent.TimeUnit;
 final class ExportTimes {
     private static final long INCREMENT_MILLIS_MAX = TimeUnit.HOURS.toMillis(24);
 
-    /** For so long after its creation, an archived table may lack a window although all is well. */
-    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
-
     private static final String INVALID = "Export Time is invalid: ";
     private static final String PERIOD =
             "Difference between export period from time and export period to time is ";
@@ -146,17 +143,12 @@ final class ExportTimes {
                                 + archive.causeOfLoss(window.table(), micros));
     }
 
-    /**
-     * Without a window, only a table that was archived from its creation on is sure to get the
-     * moment.
-     */
     private Optional<ApiError> lackOfWindow(Transfer export, TableDescriptor table) {
-        boolean isYoung = context.wallMillis() - table.identity().createdAtMillis() < YOUNG_MILLIS;
         if (archive.window(table.id()).isPresent()
                 || archive.restorable(table.id())
                         .filter(window -> window.contains(export.atMicros()))
                         .isPresent()
-                || (archive.archivesAll() && isYoung)) {
+                || archive.awaitsWindowFromCreation(table)) {
             return Optional.empty();
         }
         return Optional.of(

@@ -1,0 +1,104 @@
+package dev.stator.core.autoadmin.recovery;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.jobs.ScriptedNode;
+import dev.stator.core.operations.tables.RestoredTables;
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.ExportFilter;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.AdminRequest;
+import dev.stator.core.wire.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which tables may be restored and exported before the archive has any moment of them. */
+class MissingWindowTest {
+    private static final String OLDER = "older";
+    private static final String NEWER = "newer";
+    private static final BucketPath PATH =
+            new BucketPath("own", Optional.empty(), Optional.empty());
+
+    private final SmallWorld world = new SmallWorld(1);
+
+    @BeforeEach
+    void beginTheArchiveBetweenTwoTables() {
+        world.lead(NODE_A);
+        world.run(500);
+        create(OLDER);
+        world.hosts.forEach((_, host) -> {
+            ScriptedNode node = new ScriptedNode(world, () -> Optional.of(List.of()));
+            host.archive = Optional.of(node);
+            host.worker = node;
+            host.hasBuckets = true;
+        });
+        world.lead(NODE_B);
+        world.run(500);
+        create(NEWER);
+    }
+
+    private void create(String name) {
+        world.ask(
+                new AdminRequest.CreateTable(
+                        RestoredTables.copyOf(wanted(name), name, world.wallMillis())));
+        world.run(1_000);
+    }
+
+    private TableDescriptor withRecovery(String name) {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, name, 1));
+        return world.store.table(ACCOUNT, name).orElseThrow().table().outline();
+    }
+
+    private AdminResponse restore(TableDescriptor source) {
+        return world.ask(
+                new AdminRequest.RestoreTable(
+                        source.identity(),
+                        RestoredTables.copyOf(source, "restored", world.wallMillis()),
+                        Optional.empty()));
+    }
+
+    private AdminResponse export(TableDescriptor source) {
+        TransferSpec spec =
+                new TransferSpec.Export(
+                        PATH,
+                        TransferSpec.Format.ION,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        TransferSpec.Sse.NONE,
+                        ExportFilter.NONE);
+        return world.ask(new AdminRequest.StartTransfer(source, "local", Optional.empty(), spec));
+    }
+
+    private static void assertLacksFullCopy(AdminResponse response) {
+        assertThat(response).isInstanceOf(AdminResponse.Failed.class);
+        ApiError error = ((AdminResponse.Failed) response).error();
+        assertThat(error).isInstanceOf(ApiError.PointInTimeRecoveryUnavailable.class);
+        assertThat(error.message()).contains("no full copy");
+    }
+
+    @Test
+    void aYoungTableThatWasArchivedFromItsCreationOnIsTaken() {
+        TableDescriptor table = withRecovery(NEWER);
+
+        assertThat(restore(table)).isInstanceOf(AdminResponse.Table.class);
+        assertThat(export(table)).isInstanceOf(AdminResponse.Transfers.class);
+    }
+
+    @Test
+    void aYoungTableThatIsOlderThanTheArchiveIsRefused() {
+        TableDescriptor table = withRecovery(OLDER);
+
+        assertLacksFullCopy(restore(table));
+        assertLacksFullCopy(export(table));
+    }
+}
