@@ -1,5 +1,6 @@
 package dev.stator.simulator.recovery;
 
+import dev.stator.core.format.Dating;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
@@ -123,7 +124,7 @@ final class ClaimChecker {
                                 backup.isAmong(losses)));
             }
         }
-        for (Moment moment : promises.moments) {
+        for (Moment moment : List.copyOf(promises.moments)) {
             Optional<String> failure = restores.failureOf(moment);
             if (failure.isPresent() && !tenureOf(api.archive()).equals(tenureOf(listing))) {
                 // A new tenure withholds a damaged earlier epoch until its own check has ended.
@@ -134,7 +135,9 @@ final class ClaimChecker {
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
-
+            if (isInHourBeforeCorrection(moment) && releaseIfClockRefuses(moment, failure)) {
+                continue;
+            }
             boolean isReported = moment.isAmong(losses);
             failure.ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
         }
@@ -144,7 +147,26 @@ final class ClaimChecker {
         return lost;
     }
 
-    void checkWrongClockIsReported(Moment lost) {
+    /** A watermark that comes late may widen the gap so far, as docs/adr/clocks.md says. */
+    private boolean isInHourBeforeCorrection(Moment moment) {
+        long hourMillis = TimeUnit.MICROSECONDS.toMillis(Dating.AHEAD_BEFORE_MICROS);
+        return site.correctionsMillis.stream()
+                .anyMatch(at -> at - hourMillis <= moment.millis() && moment.millis() <= at);
+    }
+
+    /**
+     * Gives up the promise of a moment that is refused for a wrong clock, which must be reported.
+     */
+    boolean releaseIfClockRefuses(Moment moment, Optional<String> failure) {
+        if (failure.filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK)).isEmpty()) {
+            return false;
+        }
+        checkWrongClockIsReported(moment);
+        promises.moments.remove(moment);
+        return true;
+    }
+
+    private void checkWrongClockIsReported(Moment lost) {
         boolean isFound =
                 api
                         .await("the archive's findings", () -> api.archive().status())
@@ -182,11 +204,15 @@ final class ClaimChecker {
                 .isPresent();
     }
 
-    /** Restores the latest moment, and another that is likely to lie at an edge. */
+    /**
+     * Restores the latest moment, and another that is likely to lie at an edge. Two equal times
+     * show an empty window.
+     */
     private void checkWindow(Table table, ArchiveListing listing) {
         demand(table.name() + " shows a latest restorable time", restores.failureOfLatest(table));
         List<Long> micros = new ArrayList<>();
         Site.windowOf(table, listing)
+                .filter(window -> window.earliestMicros() < window.latestMicros())
                 .ifPresent(window -> {
                     micros.add(window.earliestMicros());
                     micros.add(

@@ -4,7 +4,6 @@ import dev.stator.core.clock.ClockComparison;
 import dev.stator.core.format.Dating;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
@@ -115,6 +114,7 @@ final class ClockIncidents {
         } else if (isAhead) {
             release(isAll && restarts ? 0 : beganMillis);
         } else {
+            site.correctionsMillis.add(rightMillis);
             release(beganMillis - (isAll ? SET_BACK_MAX.toMillis() : 0));
         }
     }
@@ -146,6 +146,9 @@ final class ClockIncidents {
             site.stop();
         }
         setClocks(site.cluster.nodes(), Duration.ZERO);
+        if (!stops && error.compareTo(SET_BACK_MAX) > 0) {
+            site.correctionsMillis.add(api.nowMillis());
+        }
         boolean movesOn = stops && random.nextInt(3) == 0;
         // A new table or epoch has no earlier time that the slow clocks could contradict.
         List<Table> tables = site.promises.tables;
@@ -243,12 +246,8 @@ final class ClockIncidents {
     /** The moments from one on may be refused for the clock, if health tells of that. */
     private void release(long fromMillis) {
         for (Moment moment : List.copyOf(site.promises.moments)) {
-            if (moment.millis() >= fromMillis - MARGIN.toMillis()
-                    && restores.failureOf(moment)
-                            .filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK))
-                            .isPresent()) {
-                claims.checkWrongClockIsReported(moment);
-                site.promises.moments.remove(moment);
+            if (moment.millis() >= fromMillis - MARGIN.toMillis()) {
+                claims.releaseIfClockRefuses(moment, restores.failureOf(moment));
             }
         }
         claims.acceptUncoveredLosses();

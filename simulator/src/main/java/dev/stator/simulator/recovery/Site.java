@@ -52,6 +52,9 @@ final class Site {
     /** Whether an epoch was begun and left while all clocks were behind. */
     boolean hasMovedWhileBehind;
 
+    /** When clocks that were far behind were corrected while their nodes ran. */
+    final List<Long> correctionsMillis = new ArrayList<>();
+
     private final String name;
     private SimulatedArchive archive;
     private boolean isUp;

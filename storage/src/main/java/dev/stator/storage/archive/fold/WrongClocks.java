@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import static dev.stator.core.format.Dating.AHEAD_BEFORE_MICROS;
 import static dev.stator.core.format.Dating.SET_BACK_MICROS_MAX;
+import static dev.stator.core.format.Dating.SHORT_JUMP_MICROS;
 import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
 
 import dev.stator.core.format.ArchiveRecord;
@@ -301,9 +302,7 @@ final class WrongClocks {
             return;
         }
         draft.changed(table);
-        // A gap without an end is news even where it continues another.
-        if (!isRefused(
-                table, chain, gap.toMicros() == Gap.OPEN ? new Gap(Gap.OPEN, Gap.OPEN) : gap)) {
+        if (!isRefused(table, chain, newsOf(gap))) {
             Object from =
                     gap.fromMicros() == 0
                             ? "its start"
@@ -317,6 +316,15 @@ final class WrongClocks {
         }
         table.sparePinsIn(gap);
         chain.clock().refuse(new Refusal(lsn, gap));
+    }
+
+    /** Even beside another, a gap is news if it has no end, or begins well before that one. */
+    private static Gap newsOf(Gap gap) {
+        return gap.toMicros() == Gap.OPEN
+                ? new Gap(Gap.OPEN, Gap.OPEN)
+                : new Gap(
+                        gap.fromMicros(),
+                        Math.min(gap.toMicros(), gap.fromMicros() + SHORT_JUMP_MICROS));
     }
 
     /**

@@ -209,6 +209,25 @@ class WrongClocksTest {
     }
 
     @Test
+    void aLateMarkThatWidensAGapIsReported() throws IOException {
+        long earlier = momentBefore(HOUR / 2);
+        archive.nowMicros += SECOND;
+        Doubt behind = Doubt.between(archive.nowMicros - YEAR, archive.nowMicros);
+        Dating dating = new Dating(archive.nowMicros, behind);
+        Mark late =
+                new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating);
+        fold(doubted(log.put(1, "b"), behind));
+        fold(log.put(1, "c"));
+        assertThat(log.textsAt(earlier)).containsExactly("a");
+        assertThat(archive.drain().findings()).hasSize(1);
+
+        archive.upload(1, late);
+
+        assertRefused(earlier);
+        assertThat(archive.drain().findings()).hasSize(2);
+    }
+
+    @Test
     void anOldConfirmationDoesNotCoverALaterStepBack() {
         fold(log.put(1, "a"));
         archive.confirmClock();
