@@ -81,7 +81,7 @@ public final class ArchiveAdmin {
      */
     public boolean awaitsWindowFromCreation(TableDescriptor table) {
         EpochRecord epoch = context.records().epoch();
-        long createdMillis = table.identity().createdAtMillis();
+        long createdMillis = context.pastMillis(table.identity().createdAtMillis());
         return context.host().archive().filter(ArchivePort::archivesAll).isPresent()
                 && epoch.exists()
                 && createdMillis >= context.pastMillis(epoch.sinceMillis())

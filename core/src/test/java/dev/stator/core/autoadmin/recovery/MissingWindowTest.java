@@ -18,12 +18,16 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which tables may be restored and exported before the archive has any moment of them. */
 class MissingWindowTest {
     private static final String OLDER = "older";
+    private static final String OLDER_DATED_AHEAD = "ahead";
     private static final String NEWER = "newer";
     private static final BucketPath PATH =
             new BucketPath("own", Optional.empty(), Optional.empty());
@@ -31,10 +35,11 @@ class MissingWindowTest {
     private final SmallWorld world = new SmallWorld(1);
 
     @BeforeEach
-    void beginTheArchiveBetweenTwoTables() {
+    void beginTheArchiveBetweenTheTables() {
         world.lead(NODE_A);
         world.run(500);
-        create(OLDER);
+        create(OLDER, 0);
+        create(OLDER_DATED_AHEAD, TimeUnit.HOURS.toMillis(1));
         world.hosts.forEach((_, host) -> {
             ScriptedNode node = new ScriptedNode(world, () -> Optional.of(List.of()));
             host.archive = Optional.of(node);
@@ -43,13 +48,14 @@ class MissingWindowTest {
         });
         world.lead(NODE_B);
         world.run(500);
-        create(NEWER);
+        create(NEWER, 0);
     }
 
-    private void create(String name) {
+    private void create(String name, long aheadMillis) {
         world.ask(
                 new AdminRequest.CreateTable(
-                        RestoredTables.copyOf(wanted(name), name, world.wallMillis())));
+                        RestoredTables.copyOf(
+                                wanted(name), name, world.wallMillis() + aheadMillis)));
         world.run(1_000);
     }
 
@@ -94,9 +100,10 @@ class MissingWindowTest {
         assertThat(export(table)).isInstanceOf(AdminResponse.Transfers.class);
     }
 
-    @Test
-    void aYoungTableThatIsOlderThanTheArchiveIsRefused() {
-        TableDescriptor table = withRecovery(OLDER);
+    @ParameterizedTest
+    @ValueSource(strings = {OLDER, OLDER_DATED_AHEAD})
+    void aYoungTableThatIsOlderThanTheArchiveIsRefused(String name) {
+        TableDescriptor table = withRecovery(name);
 
         assertLacksFullCopy(restore(table));
         assertLacksFullCopy(export(table));
