@@ -135,7 +135,7 @@ final class ClaimChecker {
             if (isInWindow(moment, listing)) {
                 demand(moment + " is in its window", failure);
             }
-            if (isInHourBeforeCorrection(moment) && releaseIfClockRefuses(moment, failure)) {
+            if (mayLateWatermarkTake(moment) && releaseIfClockRefuses(moment, failure)) {
                 continue;
             }
             boolean isReported = moment.isAmong(losses);
@@ -147,10 +147,12 @@ final class ClaimChecker {
         return lost;
     }
 
-    /** A watermark that comes late may widen the gap so far, as docs/adr/clocks.md says. */
-    private boolean isInHourBeforeCorrection(Moment moment) {
+    /** After a restart, a slow clock's gap may grow by an hour, as docs/adr/clocks.md says. */
+    private boolean mayLateWatermarkTake(Moment moment) {
         long hourMillis = TimeUnit.MICROSECONDS.toMillis(Dating.AHEAD_BEFORE_MICROS);
-        return site.correctionsMillis.stream()
+        return site.corrections.stream()
+                .filter(correction -> correction.starts() < site.starts())
+                .map(Site.Correction::atMillis)
                 .anyMatch(at -> at - hourMillis <= moment.millis() && moment.millis() <= at);
     }
 

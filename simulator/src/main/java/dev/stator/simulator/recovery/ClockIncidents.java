@@ -77,7 +77,14 @@ final class ClockIncidents {
         List<Long> times = new ArrayList<>(List.of(api.nowMillis()));
         Duration wrongFor = Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6));
         long rightMillis = api.nowMillis() + wrongFor.toMillis();
-        site.simulation.after(wrongFor.toNanos(), () -> setClocks(nodes, Duration.ZERO));
+        site.simulation.after(
+                wrongFor.toNanos(),
+                () -> {
+                    setClocks(nodes, Duration.ZERO);
+                    if (!isAhead && (isAll || !followsMost)) {
+                        noteCorrection(size);
+                    }
+                });
         Operator operator = new Operator(isAll && isAhead, rightMillis);
         List<Table> older = List.copyOf(site.promises.tables);
         switch (random.nextInt(4)) {
@@ -114,7 +121,6 @@ final class ClockIncidents {
         } else if (isAhead) {
             release(isAll && restarts ? 0 : beganMillis);
         } else {
-            site.correctionsMillis.add(rightMillis);
             release(beganMillis - (isAll ? SET_BACK_MAX.toMillis() : 0));
         }
     }
@@ -146,8 +152,8 @@ final class ClockIncidents {
             site.stop();
         }
         setClocks(site.cluster.nodes(), Duration.ZERO);
-        if (!stops && error.compareTo(SET_BACK_MAX) > 0) {
-            site.correctionsMillis.add(api.nowMillis());
+        if (!stops) {
+            noteCorrection(error);
         }
         boolean movesOn = stops && random.nextInt(3) == 0;
         // A new table or epoch has no earlier time that the slow clocks could contradict.
@@ -206,6 +212,12 @@ final class ClockIncidents {
                 "the clocks of %s are off by %s"
                         .formatted(nodes.stream().map(SimulatedNode::name).toList(), error));
         nodes.forEach(node -> node.wallClock().setErrorMillis(error.toMillis()));
+    }
+
+    private void noteCorrection(Duration behind) {
+        if (behind.compareTo(SET_BACK_MAX) > 0) {
+            site.corrections.add(new Site.Correction(api.nowMillis(), site.starts()));
+        }
     }
 
     /** Confirms the clock again and again, from some seconds after its correction on. */

@@ -52,8 +52,10 @@ final class Site {
     /** Whether an epoch was begun and left while all clocks were behind. */
     boolean hasMovedWhileBehind;
 
-    /** When clocks that were far behind were corrected while their nodes ran. */
-    final List<Long> correctionsMillis = new ArrayList<>();
+    /** Clocks that were far behind were set right, after so many starts of nodes. */
+    record Correction(long atMillis, long starts) {}
+
+    final List<Correction> corrections = new ArrayList<>();
 
     private final String name;
     private SimulatedArchive archive;
@@ -279,6 +281,10 @@ final class Site {
     }
 
     /** Returns the window that operators are shown. */
+    long starts() {
+        return cluster.nodes().stream().mapToLong(SimulatedNode::starts).sum();
+    }
+
     static Optional<ArchiveStatus.Window> windowOf(Table table, ArchiveListing listing) {
         return listing.tables().stream()
                 .filter(each -> each.name().equals(table.name()))
