@@ -7,6 +7,7 @@ import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -56,6 +57,7 @@ public final class ExpiryChecker implements CommittedWrites {
     private final Set<Long> toldAsExpired = new HashSet<>();
 
     private List<WallClock> clocks = List.of();
+    private List<NodeClock> monotonicClocks = List.of();
     private String tableName = "";
     private long tableId = -1;
     private boolean mayBeEnabled;
@@ -77,12 +79,14 @@ public final class ExpiryChecker implements CommittedWrites {
     /**
      * Before the first write to the table.
      *
-     * @param all the clocks of all machines
+     * @param all the wall clocks of all machines
+     * @param monotonic their other clocks, by which they carry each other's time forward
      */
-    public void watch(String name, long id, List<WallClock> all) {
+    public void watch(String name, long id, List<WallClock> all, List<NodeClock> monotonic) {
         tableName = name;
         tableId = id;
         clocks = List.copyOf(all);
+        monotonicClocks = List.copyOf(monotonic);
     }
 
     private long nowMillis() {
@@ -178,6 +182,9 @@ public final class ExpiryChecker implements CommittedWrites {
 
     private boolean mayHaveExpired(Version version) {
         long latestMillis = clocks.stream().mapToLong(WallClock::latestMillis).max().orElse(0);
+        latestMillis +=
+                TimeUnit.NANOSECONDS.toMillis(
+                        monotonicClocks.stream().mapToLong(NodeClock::gainedNanos).max().orElse(0));
         return version.seconds() > nowMillis() / 1_000 - AGE_SECONDS_MAX
                 && version.seconds() < latestMillis / 1_000;
     }

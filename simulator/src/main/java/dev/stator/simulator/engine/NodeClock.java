@@ -10,6 +10,7 @@ public final class NodeClock {
     private long baseNanos;
     private long baseLocalNanos;
     private double rate = 1;
+    private long baseGainedNanos;
 
     /**
      * @param startNanos what it shows at the start of the history; may be negative
@@ -26,6 +27,7 @@ public final class NodeClock {
 
     /** From now on a second of real time is so many seconds here. */
     public void setRate(double newRate) {
+        baseGainedNanos = gainedNanos();
         baseLocalNanos = nanos();
         baseNanos = simulation.nowNanos();
         rate = newRate;
@@ -37,6 +39,13 @@ public final class NodeClock {
             throw new IllegalArgumentException("this clock never goes back: " + nanos);
         }
         baseLocalNanos += nanos;
+        baseGainedNanos += nanos;
+    }
+
+    /** Returns how much it has gained on real time in all. What it has lost does not count. */
+    public long gainedNanos() {
+        return baseGainedNanos
+                + (long) ((simulation.nowNanos() - baseNanos) * Math.max(0, rate - 1));
     }
 
     /** How long it really takes until this clock has gone on by so much. */

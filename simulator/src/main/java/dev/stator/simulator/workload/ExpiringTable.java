@@ -73,12 +73,13 @@ public final class ExpiringTable {
 
     void start(SimulatedTable table) {
         SimulatedCluster cluster = workload.cluster();
+        List<SimulatedNode> nodes =
+                Stream.concat(cluster.nodes().stream(), cluster.apart().stream()).toList();
         checker.watch(
                 NAME,
                 table.descriptor().id().value(),
-                Stream.concat(cluster.nodes().stream(), cluster.apart().stream())
-                        .map(SimulatedNode::wallClock)
-                        .toList());
+                nodes.stream().map(SimulatedNode::wallClock).toList(),
+                nodes.stream().map(SimulatedNode::clock).toList());
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new ExpiringClient(workload, this, i));
         }
