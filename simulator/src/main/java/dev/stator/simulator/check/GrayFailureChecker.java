@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the cluster while one zone has a {@link GrayFailure}, and nothing else is wrong.
@@ -34,11 +35,12 @@ import java.util.TreeSet;
  *   <li>No group changes its leader again and again.
  * </ul>
  *
- * <p>The manual allows three exceptions. A write that is sent over a flickering link may have an
- * unknown outcome. A leader outbids a rival of its own election, and the outcome of its pending
- * writes is then unknown. Below the feature level of relays, a write over any broken link may be
- * lost, and a single broken link may fail any request. Each write with an unknown outcome excuses
- * one request that was pending at its router.
+ * <p>The manual allows four exceptions. A write that is sent over a flickering link may have an
+ * unknown outcome. A request may time out while it needs a leader whose links all flicker. A leader
+ * outbids a rival of its own election, and the outcome of its pending writes is then unknown. Below
+ * the feature level of relays, a write over any broken link may be lost, and a single broken link
+ * may fail any request. Each write with an unknown outcome excuses one request that was pending at
+ * its router.
  */
 public final class GrayFailureChecker {
 
@@ -47,6 +49,9 @@ public final class GrayFailureChecker {
 
     /** A write that is sent so soon after the failure's beginning may fail. */
     private static final long EARLY_NANOS = 1_000_000_000L;
+
+    /** A router that needs a leader calls it again within this time. */
+    private static final long CALL_AGAIN_NANOS = 1_000_000_000L;
 
     private static final long LOOK_NANOS = 100_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -73,6 +78,9 @@ public final class GrayFailureChecker {
     private final boolean hasRelays;
     private final Map<GroupId, Group> groups = new TreeMap<>();
     private final OpenWrites writes = new OpenWrites();
+
+    /** When each router last called a leader whose links all flicker. */
+    private final Map<NodeId, Long> calledFlickeringNanos = new TreeMap<>();
 
     /** What is known of the leaders of one group. */
     private static final class Group {
@@ -157,12 +165,10 @@ public final class GrayFailureChecker {
 
     /** A node tries to transfer a group only once in 30 s. */
     private boolean staysInFlickeringZone(Group group) {
-        return !failure.isOfOneLink()
+        return isLedInFlickeringZone(group)
                 && failure.flicker().filter(this::isNoticed).isPresent()
-                && !group.served.equals(Ballot.NONE)
                 && nowNanos() - group.electedNanos > FAILOVER_NANOS
-                && !group.formerLeaders.contains(group.served.owner())
-                && failure.isSick(cluster.node(group.served.owner()));
+                && !group.formerLeaders.contains(group.served.owner());
     }
 
     /** Returns whether the zone has seen two cuts end, and has had the time to act on them. */
@@ -269,6 +275,19 @@ public final class GrayFailureChecker {
                 failure.separates(cluster.node(envelope.from().node()), via)
                         || failure.separates(via, cluster.node(envelope.to().node()));
         writes.routed(envelope, isRisked, nowNanos());
+        if (isRisked
+                && envelope.message() instanceof Message.PartitionCall call
+                && isLedInFlickeringZone(groups.get(call.group()))) {
+            calledFlickeringNanos.put(envelope.from().node(), nowNanos());
+        }
+    }
+
+    private boolean isLedInFlickeringZone(@Nullable Group group) {
+        return !failure.isOfOneLink()
+                && failure.flicker().isPresent()
+                && group != null
+                && !group.served.equals(Ballot.NONE)
+                && failure.isSick(cluster.node(group.served.owner()));
     }
 
     void routerReceived(Envelope envelope) {
@@ -330,6 +349,12 @@ public final class GrayFailureChecker {
         }
         if (error instanceof ApiError.InternalServerError) {
             return writes.take(router.id(), write -> excuses(write, calledNanos));
+        }
+        Long flickeringNanos = calledFlickeringNanos.get(router.id());
+        if (flickeringNanos != null
+                && nowNanos() - flickeringNanos < CALL_AGAIN_NANOS
+                && nowNanos() - calledNanos >= FAILOVER_NANOS) {
+            return true;
         }
         // A cluster's first transaction creates the ledger, and has done nothing if that is lost.
         return !hasRelays
