@@ -175,13 +175,15 @@ public final class Leases {
 
     /**
      * Whether messages have gone both ways between this node and the given run of another one, with
-     * no lease's break for twice as long. Who leads has sent again by then what was lost before.
+     * no lease's break for twice as long. Who leads has sent again by then what was lost before,
+     * unless the link flickers: it may lose every attempt, and still keep the lease.
      */
     boolean exchanges(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null
                 && link.holdsGrant(peerIncarnation, nowNanos)
-                && link.leaseUnbrokenFor(2 * timing.leaseNanos(), nowNanos);
+                && link.leaseUnbrokenFor(2 * timing.leaseNanos(), nowNanos)
+                && !link.flickers(nowNanos);
     }
 
     /**

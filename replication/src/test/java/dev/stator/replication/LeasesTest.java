@@ -183,6 +183,27 @@ class LeasesTest {
         assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after a break").isFalse();
     }
 
+    @Test
+    void aLinkThatFlickersIsNoExchangeThoughItsLeaseHolds() {
+        Leases follower = leases(FOLLOWER, 1);
+        Leases leader = leases(LEADER, 1);
+        for (long since = now; now - since <= 3 * LEASE; ) {
+            take(leader, beat(leader, follower));
+        }
+        var _ = beat(leader, follower);
+        take(leader, beat(leader, follower));
+        assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after one loss").isTrue();
+
+        var _ = beat(leader, follower);
+        take(leader, beat(leader, follower));
+        assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after two").isFalse();
+
+        for (long since = now; now - since < PeerLink.FLICKER_NANOS; ) {
+            take(leader, beat(leader, follower));
+        }
+        assertThat(leader.exchanges(FOLLOWER, 1, now)).isTrue();
+    }
+
     /** A break is a break, however old the heartbeats are that are answered in the end. */
     @Test
     void answersThatWereHeldUpTogetherAreNoExchange() {
