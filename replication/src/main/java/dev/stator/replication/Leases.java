@@ -183,7 +183,7 @@ public final class Leases {
         return link != null
                 && link.holdsGrant(peerIncarnation, nowNanos)
                 && link.leaseUnbrokenFor(2 * timing.leaseNanos(), nowNanos)
-                && !link.flickers(nowNanos);
+                && !link.hasFlickeredLately(nowNanos);
     }
 
     /**

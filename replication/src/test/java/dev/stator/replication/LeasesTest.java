@@ -193,12 +193,14 @@ class LeasesTest {
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
         assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after one loss").isTrue();
+        for (long since = now; now - since < PeerLink.FLICKER_NANOS / 2; ) {
+            take(leader, beat(leader, follower));
+        }
 
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after two").isFalse();
-
         for (long since = now; now - since < PeerLink.FLICKER_NANOS; ) {
+            assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after two").isFalse();
             take(leader, beat(leader, follower));
         }
         assertThat(leader.exchanges(FOLLOWER, 1, now)).isTrue();

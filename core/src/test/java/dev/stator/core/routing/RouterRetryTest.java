@@ -74,6 +74,18 @@ class RouterRetryTest extends RouterFixture {
     }
 
     @Test
+    void anEventualReadAsksASuspectOnceTheOthersHaveRefused() {
+        tableLedBy(NODE_B);
+        cluster.silent.add(NODE_B);
+        cluster.replica =
+                (node, call) -> node.equals(NODE_B) ? NOTHING_THERE : new Unavailable("behind");
+        Client client = cluster.start(calling(EVENTUAL_GET));
+        cluster.silent.clear();
+        cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
+        assertDone(client);
+    }
+
+    @Test
     void aWriteThatCouldNotBeDoneFailsAtItsDeadlineAndCanBeRetried() {
         tableLedBy(NODE_B);
         cluster.replica = (node, call) -> new Unavailable("no lease");
