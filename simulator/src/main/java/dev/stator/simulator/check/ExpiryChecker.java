@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks the table whose items expire at the time in their count. An item is deleted only where a
- * client has asked for it, or where time to live is enabled and some clock of the cluster has been
- * past its time; so no renewal is lost. Once faults have ended, what has expired goes within a
- * bound. The stream says of each delete who made it.
+ * client has asked for it, or where time to live is enabled and some clock of the cluster, wall or
+ * monotonic, has been past its time; so no renewal is lost. Once faults have ended, what has
+ * expired goes within a bound. The stream says of each delete who made it.
  *
  * <p>Each write gives its item a new token, and a client's delete names the token that it removes.
  * The sets are never iterated.
@@ -36,6 +36,9 @@ public final class ExpiryChecker implements CommittedWrites {
     public static final long FAR_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
     private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(5 * 365);
+
+    /** A node forgets the time of another that it has not heard for so long. */
+    private static final long GAINED_MILLIS_MAX = 15_000;
 
     /** For a few rounds of deletes, each with its pause of three seconds at most. */
     private static final long LATE_MILLIS_MAX = 15_000;
@@ -182,11 +185,17 @@ public final class ExpiryChecker implements CommittedWrites {
 
     private boolean mayHaveExpired(Version version) {
         long latestMillis = clocks.stream().mapToLong(WallClock::latestMillis).max().orElse(0);
-        latestMillis +=
-                TimeUnit.NANOSECONDS.toMillis(
-                        monotonicClocks.stream().mapToLong(NodeClock::gainedNanos).max().orElse(0));
+        latestMillis += gainedMillis();
         return version.seconds() > nowMillis() / 1_000 - AGE_SECONDS_MAX
                 && version.seconds() < latestMillis / 1_000;
+    }
+
+    /** Returns how far a fast monotonic clock may have carried the others' time ahead. */
+    private long gainedMillis() {
+        long nanos = monotonicClocks.stream().mapToLong(NodeClock::gainedNanos).max().orElse(0);
+        return nowMillis() > recoveredMillis
+                ? 0
+                : Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), GAINED_MILLIS_MAX);
     }
 
     /** Whether an item with this time expires within the history. */

@@ -13,6 +13,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.fault.GrayFailure;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +52,11 @@ public final class GrayFailureChecker {
     /** A write that is sent so soon after the failure's beginning may fail. */
     private static final long EARLY_NANOS = 1_000_000_000L;
 
-    /** A router that needs a leader calls it again within this time. */
-    private static final long CALL_AGAIN_NANOS = 1_000_000_000L;
+    /** A router's clock may be 1 % off over the 5 s of a request. */
+    private static final long DEADLINE_ERROR_NANOS = 60_000_000;
+
+    /** A request that times out after fewer calls has not met one failure after another. */
+    private static final int FLICKERING_CALLS_MIN = 4;
 
     private static final long LOOK_NANOS = 100_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -79,8 +84,10 @@ public final class GrayFailureChecker {
     private final Map<GroupId, Group> groups = new TreeMap<>();
     private final OpenWrites writes = new OpenWrites();
 
-    /** When each router last called a leader whose links all flicker. */
-    private final Map<NodeId, Long> calledFlickeringNanos = new TreeMap<>();
+    private final List<FlickeringCall> flickeringCalls = new ArrayList<>();
+
+    /** A call for a client to a leader whose links all flicker. Its deadline tells the request. */
+    private record FlickeringCall(NodeId router, long deadlineNanos) {}
 
     /** What is known of the leaders of one group. */
     private static final class Group {
@@ -277,8 +284,10 @@ public final class GrayFailureChecker {
         writes.routed(envelope, isRisked, nowNanos());
         if (isRisked
                 && envelope.message() instanceof Message.PartitionCall call
+                && call.waiter().isClient()
                 && isLedInFlickeringZone(groups.get(call.group()))) {
-            calledFlickeringNanos.put(envelope.from().node(), nowNanos());
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.waiter().timeLeftMillis());
+            flickeringCalls.add(new FlickeringCall(envelope.from().node(), nowNanos() + leftNanos));
         }
     }
 
@@ -350,10 +359,7 @@ public final class GrayFailureChecker {
         if (error instanceof ApiError.InternalServerError) {
             return writes.take(router.id(), write -> excuses(write, calledNanos));
         }
-        Long flickeringNanos = calledFlickeringNanos.get(router.id());
-        if (flickeringNanos != null
-                && nowNanos() - flickeringNanos < CALL_AGAIN_NANOS
-                && nowNanos() - calledNanos >= FAILOVER_NANOS) {
+        if (nowNanos() - calledNanos >= FAILOVER_NANOS && hasMetFlickerAgainAndAgain(router)) {
             return true;
         }
         // A cluster's first transaction creates the ledger, and has done nothing if that is lost.
@@ -364,6 +370,16 @@ public final class GrayFailureChecker {
                         write ->
                                 write.group().equals(GroupId.SYSTEM)
                                         && excuses(write, calledNanos));
+    }
+
+    /** Returns that of the router's request whose deadline is now. */
+    private boolean hasMetFlickerAgainAndAgain(SimulatedNode router) {
+        return flickeringCalls.stream()
+                        .filter(call -> call.router().equals(router.id()))
+                        .filter(call ->
+                                Math.abs(call.deadlineNanos() - nowNanos()) < DEADLINE_ERROR_NANOS)
+                        .count()
+                >= FLICKERING_CALLS_MIN;
     }
 
     private boolean excuses(OpenWrites.Write write, long calledNanos) {
