@@ -219,6 +219,7 @@ final class ChecksAtRest {
         for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
             long before = configurationLsns();
             long behind = entriesBehind();
+            long whole = wholeReplicas();
             simulation.runUntil(condition, nanosMax);
             if (simulation.stopped() || condition.getAsBoolean()) {
                 return;
@@ -227,6 +228,7 @@ final class ChecksAtRest {
             records = HealedRecordsChecker.recordsOfLacking(cluster);
             if (configurationLsns() == before
                     && entriesBehind() >= behind
+                    && wholeReplicas() <= whole
                     && records == recordsBefore) {
                 return;
             }
@@ -245,6 +247,13 @@ final class ChecksAtRest {
                 .stream()
                 .mapToLong(lsns -> lsns.getMax() - lsns.getMin())
                 .sum();
+    }
+
+    private long wholeReplicas() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .filter(ReplicaStatus::whole)
+                .count();
     }
 
     private long configurationLsns() {
