@@ -7,6 +7,7 @@ import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -59,7 +60,13 @@ final class DeletionWork implements Work {
         this.table = record.id();
         this.announcement = new Announcement(context, table);
         this.defining = new TableDefining(context, record);
-        this.dropping = new ReplicaDropping(context, record.replicas());
+        this.dropping = new ReplicaDropping(context, this::replicas);
+    }
+
+    private Collection<GroupReplica> replicas() {
+        return context.tables().find(table).stream()
+                .flatMap(record -> record.replicas().stream())
+                .toList();
     }
 
     @Override
@@ -104,9 +111,7 @@ final class DeletionWork implements Work {
         Optional<TableRecord> record = context.tables().find(table);
         if (record.filter(TableRecord::isStreamSettled).isPresent()) {
             phase = Phase.DROPPING;
-            dropping =
-                    new ReplicaDropping(
-                            context, record.get().replicas()); // A split may have added groups.
+            dropping = new ReplicaDropping(context, this::replicas); // Its wait begins now.
             return;
         }
         defining.ask();

@@ -14,6 +14,7 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -70,11 +71,16 @@ final class IndexWork implements Work {
         if (isCreated()) {
             hosting.addIndex(index.placement());
         }
-        List<GroupReplica> dropped = new ArrayList<>(record.replicas());
-        Set<GroupId> groups = groupsOf(index);
-        dropped.removeIf(replica -> isCreated() || !groups.contains(replica.group()));
-        dropping = new ReplicaDropping(context, dropped);
+        dropping = new ReplicaDropping(context, this::droppedReplicas);
         phase = isCreated() ? Phase.HOSTING : Phase.DEFINING;
+    }
+
+    private Collection<GroupReplica> droppedReplicas() {
+        Set<GroupId> groups = isCreated() ? Set.of() : groupsOf(index);
+        return context.tables().find(table).stream()
+                .flatMap(record -> record.replicas().stream())
+                .filter(replica -> groups.contains(replica.group()))
+                .toList();
     }
 
     /** Returns the work if an index of the table is being created or deleted. */

@@ -7,11 +7,13 @@ import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Asks nodes to drop replicas until they confirm it. A node that is away throughout reports its
@@ -24,7 +26,9 @@ final class ReplicaDropping {
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AdminContext context;
-    private final SortedSet<GroupReplica> remaining;
+    private final Supplier<Collection<GroupReplica>> recorded;
+    private final SortedSet<GroupReplica> confirmed = new TreeSet<>();
+    private final SortedSet<GroupReplica> remaining = new TreeSet<>();
     private final SortedMap<GroupId, Integer> sizes = new TreeMap<>();
     private final SortedMap<GroupId, Integer> left = new TreeMap<>();
 
@@ -34,22 +38,35 @@ final class ReplicaDropping {
     private final long beganNanos;
     private long askAtNanos;
 
-    ReplicaDropping(AdminContext context, Collection<GroupReplica> replicas) {
+    /**
+     * @param recorded is asked in each round, since a move that was under way may end meanwhile
+     */
+    ReplicaDropping(AdminContext context, Supplier<Collection<GroupReplica>> recorded) {
         this.context = context;
+        this.recorded = recorded;
         this.beganNanos = context.nowNanos();
         this.askAtNanos = beganNanos;
-        this.remaining = new TreeSet<>(replicas);
+        recount();
+    }
+
+    private void recount() {
+        remaining.clear();
+        remaining.addAll(recorded.get());
+        sizes.clear();
         for (GroupReplica replica : remaining) {
             Invariants.check(
                     !replica.group().equals(GroupId.SYSTEM), "the system group is dropped");
             sizes.merge(replica.group(), 1, Integer::sum);
         }
+        left.clear();
         left.putAll(sizes);
         quorums = sizes.size();
+        List.copyOf(confirmed).forEach(this::dropped);
     }
 
     void dropped(GroupReplica replica) {
         if (remaining.remove(replica)) {
+            confirmed.add(replica);
             int half = sizes.getOrDefault(replica.group(), 0) / 2;
             quorums -= left.merge(replica.group(), -1, Integer::sum) == half ? 1 : 0;
         }
@@ -60,6 +77,7 @@ final class ReplicaDropping {
             return;
         }
         askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
+        recount();
         for (GroupReplica replica : remaining) {
             context.send(
                     Address.storage(replica.node()),

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.placement;
 
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
 import static dev.stator.core.metadata.SampleTables.NODE_A;
 import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static dev.stator.core.metadata.SampleTables.NODE_C;
@@ -15,6 +16,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminRequest.DeleteTable;
 import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.AdminRequest.ListGroups;
@@ -25,6 +27,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MembershipMessage.ChangeMembers;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.core.wire.MetadataMessage.AskUsage;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
@@ -43,6 +46,7 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -151,6 +155,30 @@ class RelocationTest {
                 .flatMap(TableDescriptor::allPartitions)
                 .flatMap(Members::of)
                 .noneMatch(member -> member.node().equals(NODE_A));
+    }
+
+    @Test
+    void aDeletionFollowsAMoveThatItLearnsOfLater() {
+        begin();
+        Predicate<Envelope> isDropAtOldMembers =
+                envelope ->
+                        envelope.message() instanceof DropReplica
+                                && Set.of(NODE_A, NODE_C).contains(envelope.to().node());
+        world.isLost = isDropAtOldMembers.or(envelope -> envelope.message() instanceof PushRoutes);
+        join();
+        world.ask(new ForwardedWrite(new DrainNode(ALPHA, true)));
+        world.run(3_000);
+        assertThat(replicasOn(NODE_D)).isPositive();
+        for (int i = 0; i < GROUPS / 3; i++) {
+            world.ask(new DeleteTable(ACCOUNT, "table-" + i));
+        }
+        world.run(10_000);
+        world.changesMembers = false;
+
+        world.isLost = isDropAtOldMembers;
+        world.run(10_000);
+
+        assertThat(world.store.table(ACCOUNT, "table-0")).isEmpty();
     }
 
     @Test
