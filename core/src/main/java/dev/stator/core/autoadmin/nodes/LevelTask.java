@@ -16,8 +16,10 @@ final class LevelTask implements TaskQueue.Task {
     private final AdminContext context;
     private final ClusterRecords records;
     private final AdminHost host;
+    private final Runnable whenEnded;
 
-    LevelTask(AdminContext context) {
+    LevelTask(AdminContext context, Runnable whenEnded) {
+        this.whenEnded = whenEnded;
         this.context = context;
         this.records = context.records();
         this.host = context.host();
@@ -57,6 +59,7 @@ final class LevelTask implements TaskQueue.Task {
 
     private void end() {
         host.levelInForce(records.level());
+        whenEnded.run();
         context.tasks().finished();
     }
 }

@@ -31,6 +31,7 @@ public final class NodeAdmin {
     private final ArchiveAdmin archive;
     private final NodeListFeed feed;
     private final NeedPoll needs;
+    private boolean isSettlingLevel;
 
     public NodeAdmin(
             AdminContext context,
@@ -111,13 +112,13 @@ public final class NodeAdmin {
 
     /** Queues a task that raises the feature level if it can, and tells the host the level. */
     public void settleLevel() {
-        context.tasks().submit(new LevelTask(context));
+        isSettlingLevel = true;
+        context.tasks().submit(new LevelTask(context, () -> isSettlingLevel = false));
     }
 
-    /** Raises the feature level if all nodes offer a higher one and no other task waits. */
+    /** Raises the feature level if all nodes offer a higher one. */
     public void raiseLevelIfOffered() {
-        if (context.host().offeredLevel() > context.records().level()
-                && context.tasks().queued() == 0) {
+        if (context.host().offeredLevel() > context.records().level() && !isSettlingLevel) {
             settleLevel();
         }
     }

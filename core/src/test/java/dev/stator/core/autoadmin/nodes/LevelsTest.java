@@ -158,6 +158,18 @@ class LevelsTest {
     }
 
     @Test
+    void theLevelRisesWhileOtherChangesKeepWaiting() {
+        begin(4);
+        world.faults = new SmallWorld.Faults(0, 0, 0, 20);
+        for (int i = 0; i < 200; i++) {
+            world.offeredLevel = i < 20 ? 4 : 5;
+            world.begin(new AdminRequest.CreateTable(SampleTables.wanted("busy-" + i)));
+        }
+
+        assertThat(world.levelInForce).isEqualTo(5);
+    }
+
+    @Test
     void theNextAutoAdminKeepsTheLevelAndRaisesItFurther() {
         begin(4);
         world.offeredLevel = 2;
