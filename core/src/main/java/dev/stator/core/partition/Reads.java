@@ -15,6 +15,7 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.PartitionResponse.GotVersion;
 import dev.stator.core.wire.PartitionResponse.Page;
+import dev.stator.core.wire.PartitionResponse.Unavailable;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -205,7 +206,7 @@ final class Reads {
         if (consistent) {
             return serving.refusal();
         }
-        return host.servesEventually() ? null : Refusals.TOO_FAR_BEHIND;
+        return host.servesEventually() ? null : Unavailable.TOO_FAR_BEHIND;
     }
 
     private PartitionResponse got(Get get, byte[] key, @Nullable StoreValue value) {

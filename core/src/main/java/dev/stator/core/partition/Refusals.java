@@ -12,8 +12,6 @@ final class Refusals {
             new Unavailable("the leader is not ready, or has no quorum");
     static final Unavailable LEADERSHIP_LOST =
             new Unavailable("the leader lost its leadership before it could answer");
-    static final Unavailable TOO_FAR_BEHIND =
-            new Unavailable("the replica has lost contact with its leader");
     static final Unavailable NOT_PROPOSED =
             new Unavailable("the partition takes no more writes now");
     static final Unavailable TOO_MANY_PENDING = new Unavailable("too many writes are in flight");

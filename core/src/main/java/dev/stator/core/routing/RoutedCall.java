@@ -235,8 +235,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /**
      * The leader first if it is needed, else a replica of the own zone; or the leader all the same
      * where it is as near: a client then reads what it has just written, which followers learn a
-     * moment later. Suspects are only asked where there is nobody else, or the others refuse a read
-     * that any replica may serve: a node that is down must not cost every round its time.
+     * moment later. Suspects are only asked where there is nobody else, or the others are too far
+     * behind for a read: a node that is down must not cost every round its time.
      */
     private @Nullable NodeId nextTarget(PartitionRoute current) {
         NodeId suspect = null;
@@ -251,8 +251,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 suspect = candidate;
             }
         }
-        boolean othersRefuse = busy != null && !request.needsLeader();
-        return asked.isEmpty() || othersRefuse ? suspect : null;
+        boolean isOtherBehind =
+                busy != null
+                        && lastReason.equals(PartitionResponse.Unavailable.TOO_FAR_BEHIND.reason());
+        return asked.isEmpty() || isOtherBehind ? suspect : null;
     }
 
     private List<NodeId> candidates(PartitionRoute current) {

@@ -310,7 +310,11 @@ public sealed interface PartitionResponse {
      * The replica cannot serve this now: no lease, too far behind, or a bound is reached; nothing
      * was done.
      */
-    record Unavailable(String reason) implements PartitionResponse {}
+    record Unavailable(String reason) implements PartitionResponse {
+        /** Refuses an eventually consistent read, which another replica may serve. */
+        public static final Unavailable TOO_FAR_BEHIND =
+                new Unavailable("the replica has lost contact with its leader");
+    }
 
     /**
      * The node has more calls of clients than it can serve in time; nothing was done, and the

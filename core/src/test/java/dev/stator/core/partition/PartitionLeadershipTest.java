@@ -15,6 +15,7 @@ import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.PartitionResponse.Indeterminate;
 import dev.stator.core.wire.PartitionResponse.NotHere;
 import dev.stator.core.wire.PartitionResponse.NotLeader;
+import dev.stator.core.wire.PartitionResponse.Unavailable;
 import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.LogEntry;
@@ -71,7 +72,7 @@ class PartitionLeadershipTest extends PartitionFixture {
     @Test
     void anEventualReadNeedsAReplicaThatHearsItsLeader() {
         host.servesEventually = false;
-        assertThat(leader.call(get("a", false))).isEqualTo(Refusals.TOO_FAR_BEHIND);
+        assertThat(leader.call(get("a", false))).isEqualTo(Unavailable.TOO_FAR_BEHIND);
     }
 
     @Test

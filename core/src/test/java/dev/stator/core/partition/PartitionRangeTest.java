@@ -11,6 +11,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.Range;
 import dev.stator.core.wire.PartitionResponse.Page;
+import dev.stator.core.wire.PartitionResponse.Unavailable;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
@@ -227,7 +228,7 @@ class PartitionRangeTest {
                         List.of("pk"));
         assertThat(page(range).count()).isEqualTo(9);
         leader.host.servesEventually = false;
-        assertThat(leader.call(range)).isEqualTo(Refusals.TOO_FAR_BEHIND);
+        assertThat(leader.call(range)).isEqualTo(Unavailable.TOO_FAR_BEHIND);
     }
 
     private static Range eventual() {

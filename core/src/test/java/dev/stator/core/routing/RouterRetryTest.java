@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a router retries when leaders, members or tables change. */
 class RouterRetryTest extends RouterFixture {
@@ -73,16 +75,18 @@ class RouterRetryTest extends RouterFixture {
         assertDone(client);
     }
 
-    @Test
-    void anEventualReadAsksASuspectOnceTheOthersHaveRefused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEventualReadAsksASuspectOnlyIfTheOthersAreBehind(boolean areBehind) {
+        Unavailable refusal = areBehind ? Unavailable.TOO_FAR_BEHIND : new Unavailable("too busy");
         tableLedBy(NODE_B);
         cluster.silent.add(NODE_B);
-        cluster.replica =
-                (node, call) -> node.equals(NODE_B) ? NOTHING_THERE : new Unavailable("behind");
-        Client client = cluster.start(calling(EVENTUAL_GET));
+        cluster.replica = (node, call) -> node.equals(NODE_B) ? NOTHING_THERE : refusal;
+        var _ = cluster.start(calling(EVENTUAL_GET));
         cluster.silent.clear();
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
-        assertDone(client);
+        assertThat(outcomes)
+                .isEqualTo(areBehind ? List.of(new Outcome.Served<>(NOTHING_THERE)) : List.of());
     }
 
     @Test
