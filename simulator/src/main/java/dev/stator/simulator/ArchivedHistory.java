@@ -211,11 +211,24 @@ final class ArchivedHistory {
 
     private boolean hasCause(ArchiveStatus.Finding finding) {
         return switch (finding.kind()) {
-            case HOLE -> mayLoseEntries || faults.hasDamaged() || wasAClockWrong();
+            case HOLE ->
+                    mayLoseEntries
+                            || faults.hasDamaged()
+                            || wasAClockWrong()
+                            || finding.group().filter(this::mayHavePaused).isPresent();
             case LATE_WRITE -> hasAClockJumped();
             case OBJECT_MISSING, OBJECT_ALTERED -> faults.hasDamaged();
             case COPIES_DIFFER, CONTRADICTED, TOO_LARGE, COPY, STORE_UNFIT -> false;
         };
+    }
+
+    /** The default archive leaves a table after its backup, and a crash may hide that. */
+    private boolean mayHavePaused(GroupId group) {
+        return !archive.archivesAll()
+                && cluster.nodes().stream()
+                        .flatMap(node -> node.replica(group).stream())
+                        .anyMatch(replica ->
+                                client.hasBackedUpWithoutRecovery(replica.origin().tableId()));
     }
 
     private void read(ArchiveStatus status, Window window) {

@@ -73,6 +73,7 @@ public final class RestoreClient {
     private final BooleanSupplier hasDamage;
     private Optional<VectorClient> vectors = Optional.empty();
     private final Set<Long> enabled = new TreeSet<>();
+    private final Set<Long> backedUpWithoutRecovery = new TreeSet<>();
 
     /** The tables that must still be restored once the other clients have stopped. */
     private final Deque<SimulatedTable> last = new ArrayDeque<>();
@@ -134,6 +135,10 @@ public final class RestoreClient {
 
     public boolean hasEnabled(long table) {
         return enabled.contains(table);
+    }
+
+    public boolean hasBackedUpWithoutRecovery(long table) {
+        return backedUpWithoutRecovery.contains(table);
     }
 
     private List<SimulatedTable> sources() {
@@ -224,6 +229,9 @@ public final class RestoreClient {
     }
 
     private void backUp(SimulatedTable source) {
+        if (!hasEnabled(source.descriptor().id().value())) {
+            backedUpWithoutRecovery.add(source.descriptor().id().value());
+        }
         OptionalLong calledNanos = OptionalLong.of(simulation.nowNanos());
         send(
                 "create backup",
