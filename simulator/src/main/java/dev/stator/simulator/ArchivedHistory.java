@@ -28,6 +28,7 @@ import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -317,10 +318,11 @@ final class ArchivedHistory {
                         .map(ReplicaDescriptor::group)
                         .toList();
         Deadline deadline = new Deadline();
-        Optional<String> obstacle = checker.rebuild(groups);
+        List<GroupId> left = new ArrayList<>(groups);
+        Optional<String> obstacle = checker.rebuild(left);
         while (obstacle.isPresent() && !deadline.hasPassed()) {
             simulation.runFor(SECOND);
-            obstacle = checker.rebuild(groups);
+            obstacle = checker.rebuild(left);
         }
         isOver = true;
         if (simulation.stopped()) {

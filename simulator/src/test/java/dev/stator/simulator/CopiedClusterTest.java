@@ -12,7 +12,7 @@ import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -64,7 +64,7 @@ class CopiedClusterTest {
         }
 
         private Optional<String> obstacle() {
-            return checker.rebuild(List.copyOf(leaders().keySet()));
+            return checker.rebuild(new ArrayList<>(leaders().keySet()));
         }
 
         void stop() {

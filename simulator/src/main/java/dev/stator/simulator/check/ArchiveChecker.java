@@ -103,6 +103,8 @@ public final class ArchiveChecker {
      * Rebuilds each group from the archive, at the LSN that its leader's store has, and compares
      * the two byte for byte. A difference is a violation.
      *
+     * @param groups loses those that were compared. Partitions of global tables never rest, so the
+     *     archive may not have all of them at one moment
      * @return why some group cannot be rebuilt yet; empty once all were
      */
     public Optional<String> rebuild(List<GroupId> groups) {
@@ -112,14 +114,19 @@ public final class ArchiveChecker {
         }
         try {
             ArchiveReader reader = reader(status.get());
-            for (GroupId group : groups) {
+            Optional<String> first = Optional.empty();
+            for (GroupId group : List.copyOf(groups)) {
                 Optional<String> obstacle = rebuild(reader, group);
-                if (obstacle.isPresent()) {
-                    return obstacle.map(what ->
-                            "group %s %s; %s".formatted(group, what, Words.of(status.get())));
+                if (obstacle.isEmpty()) {
+                    groups.remove(group);
+                } else if (first.isEmpty()) {
+                    first =
+                            obstacle.map(what ->
+                                    "group %s %s; %s"
+                                            .formatted(group, what, Words.of(status.get())));
                 }
             }
-            return Optional.empty();
+            return first;
         } catch (IOException e) {
             return Optional.of(e.toString());
         }
