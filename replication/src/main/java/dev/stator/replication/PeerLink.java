@@ -161,7 +161,7 @@ final class PeerLink {
         return breaks == 2 && nowNanos - earlierBreakNanos < FLICKER_NANOS;
     }
 
-    /** The same up to as long after the last break, by when a leader has asked a member again. */
+    /** Stays true for 10 s after the last break, by when a leader has asked a member again. */
     boolean hasFlickeredLately(long nowNanos) {
         return flickers(lastBreakNanos) && nowNanos - lastBreakNanos < FLICKER_NANOS;
     }

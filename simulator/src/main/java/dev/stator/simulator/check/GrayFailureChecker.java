@@ -372,7 +372,7 @@ public final class GrayFailureChecker {
                                         && excuses(write, calledNanos));
     }
 
-    /** Returns that of the router's request whose deadline is now. */
+    /** Judges the router's request whose deadline is now. */
     private boolean hasMetFlickerAgainAndAgain(SimulatedNode router) {
         return flickeringCalls.stream()
                         .filter(call -> call.router().equals(router.id()))

@@ -280,11 +280,11 @@ final class Site {
         api.until("the acceptance", () -> !api.ask(call).is(ApiError.ResourceInUse.class));
     }
 
-    /** Returns the window that operators are shown. */
     long starts() {
         return cluster.nodes().stream().mapToLong(SimulatedNode::starts).sum();
     }
 
+    /** Returns the window that operators are shown. */
     static Optional<ArchiveStatus.Window> windowOf(Table table, ArchiveListing listing) {
         return listing.tables().stream()
                 .filter(each -> each.name().equals(table.name()))
