@@ -83,6 +83,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
     private @Nullable NodeId busy;
 
+    /** Whether a replica has refused this round's read because it may have missed writes. */
+    private boolean isOtherBehind;
+
     /** The identifiers of reads that took too long, and whose answers are still welcome. */
     private @Nullable List<Long> lateCallIds;
 
@@ -167,6 +170,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         route = known.get();
         asked.clear();
         busy = null;
+        isOtherBehind = false;
         redirects = 0;
         strangers = 0;
         callNext(known.get());
@@ -235,7 +239,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /**
      * The leader first if it is needed, else a replica of the own zone; or the leader all the same
      * where it is as near: a client then reads what it has just written, which followers learn a
-     * moment later. Suspects are only asked where there is nobody else, or the others are too far
+     * moment later. Suspects are only asked where there is nobody else, or another is too far
      * behind for a read: a node that is down must not cost every round its time.
      */
     private @Nullable NodeId nextTarget(PartitionRoute current) {
@@ -251,9 +255,6 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 suspect = candidate;
             }
         }
-        boolean isOtherBehind =
-                busy != null
-                        && lastReason.equals(PartitionResponse.Unavailable.TOO_FAR_BEHIND.reason());
         return asked.isEmpty() || isOtherBehind ? suspect : null;
     }
 
@@ -297,6 +298,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
             case PartitionResponse.Unavailable(String reason) -> {
                 lastReason = reason;
                 busy = from;
+                isOtherBehind |= response.equals(PartitionResponse.Unavailable.TOO_FAR_BEHIND);
                 callNext(current);
             }
         }

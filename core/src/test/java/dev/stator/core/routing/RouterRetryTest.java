@@ -18,6 +18,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,25 @@ class RouterRetryTest extends RouterFixture {
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
         assertThat(outcomes)
                 .isEqualTo(areBehind ? List.of(new Outcome.Served<>(NOTHING_THERE)) : List.of());
+    }
+
+    @Test
+    void aLaterRefusalDoesNotHideThatAReplicaIsBehind() {
+        tableLedBy(NODE_B);
+        cluster.silent.add(NODE_B);
+        var answers =
+                Map.of(
+                        NODE_A,
+                        Unavailable.TOO_FAR_BEHIND,
+                        NODE_B,
+                        NOTHING_THERE,
+                        NODE_C,
+                        new Unavailable("too busy"));
+        cluster.replica = (node, call) -> answers.get(node);
+        Client client = cluster.start(calling(EVENTUAL_GET));
+        cluster.silent.clear();
+        cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
+        assertDone(client);
     }
 
     @Test
