@@ -629,6 +629,12 @@ final class Leadership {
         return electorate.grantsLease(nowNanos);
     }
 
+    /** New members grant a lease only once they hold the joint configuration, which takes time. */
+    boolean isHealthy(long nowNanos) {
+        boolean progresses = nowNanos - progressAtNanos < leases.timing().leaseNanos();
+        return holdsLease(nowNanos) || (configuration().isJoint() && progresses);
+    }
+
     // ---- Time
 
     /**

@@ -530,11 +530,10 @@ public final class ReplicationGroup {
      * that it follows is the one who asks, that one leads no more.
      */
     private void onInquiry(NodeId from, long nowNanos) {
-        boolean askerLed = leadership == null && acceptor.leaderBallot().owner().equals(from);
-        port.send(
-                from,
-                new GroupMessage.InquiryAnswer(
-                        acceptor.promised(), !askerLed && hearsLeader(nowNanos)));
+        boolean askerLed = acceptor.leaderBallot().owner().equals(from);
+        boolean hearsOther = !askerLed && acceptor.hearsLeader(nowNanos);
+        boolean isHealthy = leadership == null ? hearsOther : leadership.isHealthy(nowNanos);
+        port.send(from, new GroupMessage.InquiryAnswer(acceptor.promised(), isHealthy));
         if (leadership == null) {
             acceptor.confirmToLeader();
         }

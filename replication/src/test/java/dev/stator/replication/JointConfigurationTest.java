@@ -59,6 +59,29 @@ class JointConfigurationTest extends OneMember {
         assertThat(member.group.hearsLeader(now)).isTrue();
     }
 
+    private boolean answersThatItIsHealthy(Ballot ballot) {
+        member.receive(C, new GroupMessage.Inquiry(ballot));
+        return member.takeSent(C, GroupMessage.InquiryAnswer.class).getLast().leaderHealthy();
+    }
+
+    /** Else a member that alone does not hear it could depose it whenever an exchange begins. */
+    @Test
+    void aLeaderAwaitsTheGrantsOfNewMembersForOneLease() {
+        Ballot ballot = exchangeBoth();
+        assertThat(member.group.holdsLease(now)).isFalse();
+        now += TIMING.leaseNanos() - 1;
+        assertThat(answersThatItIsHealthy(ballot)).isTrue();
+        now++;
+        assertThat(answersThatItIsHealthy(ballot)).isFalse();
+    }
+
+    @Test
+    void aLeaderWithoutALeaseSaysSoWhenNoMembersAreExchanged() {
+        Ballot ballot = lead();
+        assertThat(member.group.holdsLease(now)).isFalse();
+        assertThat(answersThatItIsHealthy(ballot)).isFalse();
+    }
+
     /** It may yet hear that it was removed before. */
     @Test
     void whoHoldsNothingOfTheBallotGrantsNothingInIt() {
