@@ -228,8 +228,9 @@ final class ArchivedHistory {
         return !archive.archivesAll()
                 && cluster.nodes().stream()
                         .flatMap(node -> node.replica(group).stream())
-                        .anyMatch(replica ->
-                                client.hasBackedUpWithoutRecovery(replica.origin().tableId()));
+                        .map(replica -> replica.origin().tableId())
+                        .flatMap(table -> client.backedUpWithoutRecoveryNanos(table).stream())
+                        .anyMatch(checkers::hasSeenCrashSince);
     }
 
     private void read(ArchiveStatus status, Window window) {

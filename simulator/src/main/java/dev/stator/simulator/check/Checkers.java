@@ -58,6 +58,7 @@ public final class Checkers implements ClusterObserver {
     private final CommittedVersions versions;
     private final Simulation simulation;
     private final Guarantees guarantees;
+    private long lastCrashNanos = Long.MIN_VALUE;
     private Consumer<StoreBatch> follower = _ -> {};
     private Optional<GrayFailureChecker> grayFailure = Optional.empty();
     private long undecidedItems;
@@ -358,6 +359,11 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void crashed(SimulatedNode node) {
         log.crashed(node.id());
+        lastCrashNanos = simulation.nowNanos();
+    }
+
+    public boolean hasSeenCrashSince(long nanos) {
+        return lastCrashNanos >= nanos;
     }
 
     @Override

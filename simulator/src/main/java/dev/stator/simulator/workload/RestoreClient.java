@@ -37,11 +37,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,7 +75,7 @@ public final class RestoreClient {
     private final BooleanSupplier hasDamage;
     private Optional<VectorClient> vectors = Optional.empty();
     private final Set<Long> enabled = new TreeSet<>();
-    private final Set<Long> backedUpWithoutRecovery = new TreeSet<>();
+    private final Map<Long, Long> backedUpWithoutRecoveryNanos = new TreeMap<>();
 
     /** The tables that must still be restored once the other clients have stopped. */
     private final Deque<SimulatedTable> last = new ArrayDeque<>();
@@ -137,8 +139,9 @@ public final class RestoreClient {
         return enabled.contains(table);
     }
 
-    public boolean hasBackedUpWithoutRecovery(long table) {
-        return backedUpWithoutRecovery.contains(table);
+    /** Returns when it first asked for a backup of a table without point-in-time recovery. */
+    public Optional<Long> backedUpWithoutRecoveryNanos(long table) {
+        return Optional.ofNullable(backedUpWithoutRecoveryNanos.get(table));
     }
 
     private List<SimulatedTable> sources() {
@@ -230,7 +233,8 @@ public final class RestoreClient {
 
     private void backUp(SimulatedTable source) {
         if (!hasEnabled(source.descriptor().id().value())) {
-            backedUpWithoutRecovery.add(source.descriptor().id().value());
+            backedUpWithoutRecoveryNanos.putIfAbsent(
+                    source.descriptor().id().value(), simulation.nowNanos());
         }
         OptionalLong calledNanos = OptionalLong.of(simulation.nowNanos());
         send(
