@@ -45,7 +45,7 @@ public sealed interface GroupMessage {
     /**
      * Answers an {@link Inquiry}.
      *
-     * @param leaderHealthy whether the sender hears a leader of the group now
+     * @param leaderHealthy whether the sender hears a leader of the group now, or is a healthy one
      */
     record InquiryAnswer(Ballot ballot, boolean leaderHealthy) implements GroupMessage {}
 

@@ -15,6 +15,7 @@ class JointConfigurationTest extends OneMember {
         List<Member> wanted = List.of(storing(A), storing(D), storing(E));
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        now += 2 * TIMING.leaseNanos(); // The group is idle.
         member.group.changeMembers(wanted, now);
         member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         member.receive(E, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));

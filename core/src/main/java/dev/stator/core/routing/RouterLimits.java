@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * @param askMillis what a MemDS node may take before another one is asked
  * @param readMillis what a replica may take for a read before another one is asked. A write is
  *     waited for until the deadline, since it is not tried again unless nothing was done
- * @param suspicionMillis how long a node that did not answer is only asked when all others failed;
- *     then one request tries it
+ * @param suspicionMillis how long a node that did not answer is only asked when there is no other
+ *     one, or another one is behind; then one request tries it
  * @param roundTripMillis the longest round trip between two zones; zero if they are near each other
  */
 public record RouterLimits(
