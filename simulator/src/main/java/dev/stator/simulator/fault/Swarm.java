@@ -156,7 +156,7 @@ public record Swarm(
         int shards = 1 + random.nextInt(2);
         int partitions = random.nextInt(WIDE_ONE_IN) == 0 ? 8 + random.nextInt(WIDE_MORE_MAX) : 0;
 
-        Limits limits = limits(random);
+        Limits limits = limits(random, features.contains(Feature.GRAY_FAILURE));
         boolean sharesNews = random.nextBoolean();
         boolean rolling = random.nextInt(ROLLING_ONE_IN) == 0;
         long shardMillis =
@@ -215,15 +215,22 @@ public record Swarm(
                 : copying;
     }
 
-    /** Mostly those of the server; else small ones, so that everything takes many messages. */
-    private static Limits limits(SplittableRandom random) {
+    /**
+     * Mostly those of the server; else small ones, so that everything takes many messages.
+     *
+     * @param demandsService if so, messages have the server's size. With one entry at a time, a
+     *     group is overloaded without any fault
+     */
+    private static Limits limits(SplittableRandom random, boolean demandsService) {
         Limits usual = Limits.DEFAULT;
         if (random.nextInt(SMALL_LIMITS_ONE_IN) != 0) {
             return usual;
         }
+        int messagesInFlight = anyInt(List.of(1, 2, usual.messagesInFlight()), random);
+        int messageBytes = anyInt(List.of(1, 300, 3_000, usual.messageBytes()), random);
         return new Limits(
-                anyInt(List.of(1, 2, usual.messagesInFlight()), random),
-                anyInt(List.of(1, 300, 3_000, usual.messageBytes()), random),
+                messagesInFlight,
+                demandsService ? usual.messageBytes() : messageBytes,
                 usual.uncommittedEntries(),
                 anyInt(List.of(20_000, 200_000, (int) usual.uncommittedBytes()), random),
                 anyInt(List.of(0, 20_000, (int) usual.retainedBytes()), random),
