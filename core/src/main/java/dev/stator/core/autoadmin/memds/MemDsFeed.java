@@ -133,6 +133,21 @@ public final class MemDsFeed {
     }
 
     /**
+     * Treats a node as one without MemDS, until the next call of {@link #become}.
+     *
+     * @return whether it has stopped denying that tables exist; call again until it has
+     */
+    public boolean empty(NodeId node) {
+        Listener listener = listeners.get(node);
+        if (listener == null || !listener.mayKnowTables() || failures.isAway(node)) {
+            return true;
+        }
+        listener.become(false);
+        listener.pushIfIdle();
+        return false;
+    }
+
+    /**
      * Called when all tables are published. A slice claims to name them all, so none is sent
      * before.
      */

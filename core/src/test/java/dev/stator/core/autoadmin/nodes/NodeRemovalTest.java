@@ -16,8 +16,11 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.HealingMessage.NeedTold;
+import dev.stator.core.wire.Message.PartitionAnswer;
+import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.table.StreamViewType;
@@ -28,6 +31,8 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fourth node is drained, and is to leave the cluster. */
 class NodeRemovalTest {
@@ -111,6 +116,53 @@ class NodeRemovalTest {
         world.crash(NODE_D);
         world.run(60_000);
         assertThat(removal()).doesNotContain("delta");
+    }
+
+    private boolean deniesTables() {
+        return world.host(NODE_D).memDs.isCurrent(world.nowNanos());
+    }
+
+    /** It hears of no table that is created afterwards, and its router may still be asked. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void itsMemDsDeniesNoTableOnceItIsRemoved(boolean isReached) {
+        world.run(1_000);
+        assertThat(deniesTables()).isTrue();
+        world.isLost = sent -> !isReached && sent.to().node().equals(NODE_D);
+
+        AdminResponse answer = world.ask(new ForwardedWrite(new RemoveNode("delta")));
+
+        assertThat(answer)
+                .isInstanceOf(AdminResponse.Nodes.class)
+                .asString()
+                .doesNotContain("delta");
+        assertThat(deniesTables()).isFalse();
+    }
+
+    @Test
+    void itsMemDsIsToldTheTablesAgainIfTheRemovalFails() {
+        world.ask(new CreateTable(wanted("orders")));
+        world.run(1_000);
+        world.isLost = this::refuseIfCall;
+        long callId = world.begin(new ForwardedWrite(new RemoveNode("delta")));
+        world.run(100);
+        assertThat(world.host(NODE_D).memDs.tableCount()).isZero();
+        assertThat(world.answer(callId)).isInstanceOf(AdminResponse.NotLeader.class);
+
+        world.isLost = _ -> false;
+        world.run(1_000);
+
+        assertThat(world.host(NODE_D).memDs.tableCount()).isOne();
+    }
+
+    private boolean refuseIfCall(Envelope sent) {
+        if (!(sent.message() instanceof PartitionCall call)) {
+            return false;
+        }
+        PartitionResponse busy = new PartitionResponse.Unavailable("busy");
+        world.transmit(
+                new Envelope(sent.to(), sent.from(), new PartitionAnswer(call.callId(), busy)));
+        return true;
     }
 
     /** No record names a log replica. */
