@@ -139,10 +139,13 @@ public final class MemDsFeed {
      */
     public boolean empty(NodeId node) {
         Listener listener = listeners.get(node);
-        if (listener == null || !listener.mayKnowTables() || failures.isAway(node)) {
+        if (listener == null) {
             return true;
         }
         listener.become(false);
+        if (!listener.mayKnowTables() || failures.isAway(node)) {
+            return true;
+        }
         listener.pushIfIdle();
         return false;
     }

@@ -4,11 +4,18 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A change of the list of nodes. */
+/**
+ * A change of the list of nodes. The MemDS of a node that leaves the list is emptied first: it
+ * hears of no table afterwards, and would deny new ones to the routers that still ask it.
+ */
 abstract class NodesTask extends ClientTask {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     NodesTask(AdminContext context, Consumer<AdminResponse> reply) {
         super(context, reply);
     }
@@ -29,7 +36,11 @@ abstract class NodesTask extends ClientTask {
      * @param event describes the change in the journal
      */
     final void write(NodeList before, NodeList after, String event) {
-        if (beginWriting()) {
+        if (!emptyRemoved(before, after)) {
+            context().after(POLL_NANOS, () -> write(before, after, event));
+        } else if (!beginWriting()) {
+            feedListed();
+        } else {
             records()
                     .replace(
                             before,
@@ -44,5 +55,27 @@ abstract class NodesTask extends ClientTask {
                                 }
                             });
         }
+    }
+
+    /** Returns whether all nodes that leave the list have stopped denying that tables exist. */
+    private boolean emptyRemoved(NodeList before, NodeList after) {
+        boolean areEmpty = true;
+        for (ClusterNode node : before.nodes()) {
+            if (after.find(node.node()).isEmpty()) {
+                areEmpty &= context().feed().empty(node.node());
+            }
+        }
+        return areEmpty;
+    }
+
+    @Override
+    protected final void end(AdminResponse response) {
+        feedListed();
+        super.end(response);
+    }
+
+    /** A node that was emptied and stays is told the tables again. */
+    private void feedListed() {
+        context().feed().become(records().nodes().nodes());
     }
 }

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -26,13 +25,8 @@ import java.util.function.Consumer;
  * have its stream records, or until these expire if nobody copies them. So must one whose entries
  * wait for an archive that fails. A node that is away is removed regardless, since its records
  * cannot be read anyway.
- *
- * <p>The node's MemDS is emptied first. It hears of no table after the removal, and would deny new
- * ones to the routers that still ask it.
  */
 final class RemoveNodeTask extends NodesTask {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private final ArchiveAdmin archive;
     private final NeedPoll needs;
     private final RemoveNode request;
@@ -101,24 +95,10 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private void remove(NodeList before, ClusterNode node) {
-        if (!beginWriting()) {
-            return;
-        }
-        if (context().feed().empty(node.node())) {
-            write(
-                    before,
-                    before.without(node),
-                    "node '%s' is taken out of the cluster".formatted(node.name()));
-        } else {
-            context().after(POLL_NANOS, () -> remove(before, node));
-        }
-    }
-
-    /** A node that stays is told the tables again. */
-    @Override
-    protected void end(AdminResponse response) {
-        context().feed().become(records().nodes().nodes());
-        super.end(response);
+        write(
+                before,
+                before.without(node),
+                "node '%s' is taken out of the cluster".formatted(node.name()));
     }
 
     private boolean hasStreams() {

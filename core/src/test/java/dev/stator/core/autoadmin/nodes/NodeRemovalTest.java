@@ -20,6 +20,7 @@ import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
@@ -153,6 +154,33 @@ class NodeRemovalTest {
         world.run(1_000);
 
         assertThat(world.host(NODE_D).memDs.tableCount()).isOne();
+    }
+
+    @Test
+    void itsMemDsIsNotFedIfItReturnsDuringTheRemoval() {
+        world.isLost = sent -> sent.to().node().equals(NODE_D);
+        world.run(3_000);
+        world.isLost =
+                sent ->
+                        sent.message() instanceof PartitionCall call
+                                && call.request() instanceof PartitionRequest.Write;
+        world.begin(new ForwardedWrite(new RemoveNode("delta")));
+
+        world.run(1_500);
+
+        assertThat(deniesTables()).isFalse();
+    }
+
+    @Test
+    void aRemovalThatAwaitsItsMemDsIsSentOnToTheNextAutoAdmin() {
+        world.run(1_000);
+        world.isLost = sent -> sent.to().node().equals(NODE_D);
+        long callId = world.begin(new ForwardedWrite(new RemoveNode("delta")));
+        world.run(500);
+
+        world.lead(NODE_B);
+
+        assertThat(world.answer(callId)).isInstanceOf(AdminResponse.NotLeader.class);
     }
 
     private boolean refuseIfCall(Envelope sent) {
