@@ -55,7 +55,7 @@ final class MemberChange {
      */
     byte @Nullable [] next(
             Configuration present, Map<NodeId, Progress> followers, long lastLsn, long nowNanos) {
-        if (isDone(present)) {
+        if (isDone(present) || needsAbsentMember(present, followers, nowNanos)) {
             return null;
         }
         boolean caughtUp = true;
@@ -69,6 +69,22 @@ final class MemberChange {
             }
         }
         return caughtUp && storageAnswers ? present.joinedBy(wanted) : null;
+    }
+
+    /**
+     * Whether a member is to become absent while another one awaits its items. An absent member
+     * cannot lead, so nobody might if the leader were lost.
+     */
+    private boolean needsAbsentMember(
+            Configuration present, Map<NodeId, Progress> followers, long nowNanos) {
+        boolean losesVote = false;
+        boolean awaitsItems = false;
+        for (Member member : wanted) {
+            Progress follower = followers.get(member.node());
+            losesVote |= !member.votes() && present.hasVoter(member.node());
+            awaitsItems |= member.votes() && follower != null && follower.awaitsItems(nowNanos);
+        }
+        return losesVote && awaitsItems;
     }
 
     /**

@@ -9,6 +9,12 @@ import org.junit.jupiter.api.Test;
 class JointConfigurationTest extends OneMember {
     private static final NodeId D = new NodeId(0, 4);
     private static final NodeId E = new NodeId(0, 5);
+    private static final List<Member> STAND_IN =
+            List.of(
+                    storing(A),
+                    storing(B),
+                    new Member(D, Member.Role.LOG),
+                    new Member(C, Member.Role.ABSENT));
 
     /** A leads, and has just proposed that D and E replace B and C. */
     private Ballot exchangeBoth() {
@@ -81,6 +87,42 @@ class JointConfigurationTest extends OneMember {
         Ballot ballot = lead();
         assertThat(member.group.holdsLease(now)).isFalse();
         assertThat(answersThatItIsHealthy(ballot)).isFalse();
+    }
+
+    /** A leads, B lacks its items, and D has caught up to stand in for C. */
+    private Ballot prepareStandIn() {
+        Ballot ballot = lead();
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Unfilled(ballot));
+        askTwiceForStandIn();
+        member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        askTwiceForStandIn();
+        assertThat(member.group.configuration().isJoint()).isFalse();
+        return ballot;
+    }
+
+    /** The first call notes how far D is to catch up. */
+    private void askTwiceForStandIn() {
+        member.group.changeMembers(STAND_IN, now);
+        member.group.changeMembers(STAND_IN, now);
+    }
+
+    /** If A were lost, only C could lead, and an absent member never does. */
+    @Test
+    void aMemberKeepsItsVoteUntilAnotherOneHasItsItems() {
+        Ballot ballot = prepareStandIn();
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
+        askTwiceForStandIn();
+        assertThat(member.group.configuration().successors()).isEqualTo(STAND_IN);
+    }
+
+    @Test
+    void aSilentMemberWithoutItemsHoldsUpNoStandIn() {
+        prepareStandIn();
+        now += TIMING.leaseNanos();
+        askTwiceForStandIn();
+        assertThat(member.group.configuration().successors()).isEqualTo(STAND_IN);
     }
 
     /** It may yet hear that it was removed before. */
