@@ -300,17 +300,20 @@ public final class GlobalHistory {
     private TableDescriptor createTable() {
         Region first = regions.getFirst();
         script.pass(Script.SECOND);
-        first.ask(TableCreation.expiring(Region.TABLE, true), ApiResponse.class);
+        first.change(TableCreation.expiring(Region.TABLE, true), _ -> true);
         script.until(
                 "the table is ACTIVE",
                 () ->
                         first.table()
                                 .filter(table -> table.status() == TableStatus.ACTIVE)
                                 .isPresent());
-        first.ask(
-                new UpdateTimeToLiveRequest(Region.TABLE, true, ItemForm.COUNT), ApiResponse.class);
+        first.change(
+                new UpdateTimeToLiveRequest(Region.TABLE, true, ItemForm.COUNT),
+                table -> table.settings().timeToLive() != null);
         if (hasVectors) {
-            first.ask(Embeddings.indexCreation(Region.TABLE, 2), ApiResponse.class);
+            first.change(
+                    Embeddings.indexCreation(Region.TABLE, 2),
+                    table -> !table.schema().vectorIndexes().isEmpty());
         }
         first.setKeepsTable(true);
         return first.table().orElseThrow();

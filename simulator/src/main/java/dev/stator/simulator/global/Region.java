@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One of the clusters that share the global table, as clients and operators reach it. */
@@ -125,6 +126,13 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
                 script.<ApiResponse>result(
                         name + " serves " + request.operation().wireName(),
                         then -> offer(request, then)));
+    }
+
+    /** Repeats a change until the table shows it. An attempt that has failed may have made it. */
+    void change(ApiRequest request, Predicate<TableDescriptor> isChanged) {
+        script.until(
+                name + " has carried out " + request.operation().wireName(),
+                () -> attempt(request).isPresent() || table().filter(isChanged).isPresent());
     }
 
     private void offer(ApiRequest request, Consumer<Optional<ApiResponse>> then) {
