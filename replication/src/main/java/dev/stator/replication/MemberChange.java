@@ -72,19 +72,29 @@ final class MemberChange {
     }
 
     /**
-     * Whether a member is to become absent while another one awaits its items. An absent member
-     * cannot lead, so nobody might if the leader were lost.
+     * Whether a member that is to become absent keeps its vote for now. An absent member cannot
+     * lead, so nobody might after the loss of the leader if another one lacks its items. That is
+     * risked only while the member is silent and the change can be committed without it. Otherwise
+     * it would be committed just when the member is back.
      */
     private boolean needsAbsentMember(
             Configuration present, Map<NodeId, Progress> followers, long nowNanos) {
-        boolean losesVote = false;
-        boolean awaitsItems = false;
+        List<NodeId> answering =
+                present.all().stream()
+                        .map(Member::node)
+                        .filter(node -> !isSilent(followers.get(node), nowNanos))
+                        .toList();
+        boolean isNeeded = false;
+        boolean lacksItems = false;
         for (Member member : wanted) {
             Progress follower = followers.get(member.node());
-            losesVote |= !member.votes() && present.hasVoter(member.node());
-            awaitsItems |= member.votes() && follower != null && follower.awaitsItems(nowNanos);
+            if (!member.votes() && present.hasVoter(member.node())) {
+                isNeeded |= answering.contains(member.node()) || !present.isQuorum(answering);
+            }
+            lacksItems |=
+                    member.role() == Member.Role.STORAGE && follower != null && !follower.flushes();
         }
-        return losesVote && awaitsItems;
+        return isNeeded && lacksItems;
     }
 
     /**

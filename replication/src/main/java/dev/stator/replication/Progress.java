@@ -141,11 +141,6 @@ final class Progress {
         return storesItems && !lacksItems && !needsSnapshot && returning == null;
     }
 
-    /** Whether the member is to have items and lacks them, while its node answers. */
-    boolean awaitsItems(long nowNanos) {
-        return storesItems && !flushes() && link.holdsGrant(link.peerIncarnation(), nowNanos);
-    }
-
     /** Whether the log is all that the member needs, from where it is. */
     boolean livesOnLog() {
         return flushes() && !snapshotUnderWay;

@@ -89,40 +89,42 @@ class JointConfigurationTest extends OneMember {
         assertThat(answersThatItIsHealthy(ballot)).isFalse();
     }
 
-    /** A leads, B lacks its items, and D has caught up to stand in for C. */
+    /** A leads, B lacks its items, and D has caught up to stand in for C. Nobody grants yet. */
     private Ballot prepareStandIn() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
-        renewedBy(B, 1);
         member.receive(B, new GroupMessage.Unfilled(ballot));
-        askTwiceForStandIn();
+        member.group.changeMembers(STAND_IN, now);
         member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
-        askTwiceForStandIn();
-        assertThat(member.group.configuration().isJoint()).isFalse();
         return ballot;
     }
 
     /** The first call notes how far D is to catch up. */
-    private void askTwiceForStandIn() {
+    private boolean proposesStandIn() {
         member.group.changeMembers(STAND_IN, now);
         member.group.changeMembers(STAND_IN, now);
+        return member.group.configuration().successors().equals(STAND_IN);
     }
 
     /** If A were lost, only C could lead, and an absent member never does. */
     @Test
-    void aMemberKeepsItsVoteUntilAnotherOneHasItsItems() {
+    void aMemberThatIsBackKeepsItsVoteUntilAnotherOneHasItsItems() {
         Ballot ballot = prepareStandIn();
+        member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
+        renewedBy(B, 1);
+        renewedBy(C, 1);
+        assertThat(proposesStandIn()).isFalse();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
-        askTwiceForStandIn();
-        assertThat(member.group.configuration().successors()).isEqualTo(STAND_IN);
+        assertThat(proposesStandIn()).isTrue();
     }
 
+    /** The items may take long, or never come to a full disk. */
     @Test
-    void aSilentMemberWithoutItemsHoldsUpNoStandIn() {
+    void aSilentMemberGetsItsStandInOnceOneWithoutItemsCanCommitThat() {
         prepareStandIn();
-        now += TIMING.leaseNanos();
-        askTwiceForStandIn();
-        assertThat(member.group.configuration().successors()).isEqualTo(STAND_IN);
+        assertThat(proposesStandIn()).isFalse();
+        renewedBy(B, 1);
+        assertThat(proposesStandIn()).isTrue();
     }
 
     /** It may yet hear that it was removed before. */
