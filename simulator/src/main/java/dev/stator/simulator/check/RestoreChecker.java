@@ -121,13 +121,15 @@ public final class RestoreChecker {
 
             counts.put(key, ItemForm.image(item).count().orElse(0));
         }
+        long agoMillis = WallClock.trueMillis(simulation) - atMillis;
+        long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
+        boolean mayHaveLaterWrites = isOfSlowClocks(atNanos) && !moment.isOfBackup();
         for (List<ItemKey> keys : accounts) {
-            if (keys.stream().mapToLong(key -> counts.getOrDefault(key, 0L)).sum() != 0) {
+            if (!mayHaveLaterWrites
+                    && keys.stream().mapToLong(key -> counts.getOrDefault(key, 0L)).sum() != 0) {
                 torn.add("%s has a part of a transfer between %s".formatted(what, keys));
             }
         }
-        long agoMillis = WallClock.trueMillis(simulation) - atMillis;
-        long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
         restored.add(new OfMoment(restoredOf(what, source, items), atNanos, moment));
         copies.add(
                 new Copy(
@@ -181,8 +183,12 @@ public final class RestoreChecker {
      * A moment before the history's start is the reading of clocks that are behind, and bounds
      * nothing.
      */
+    private static boolean isOfSlowClocks(long nanos) {
+        return nanos < 0;
+    }
+
     private static long latestCallNanos(long nanos) {
-        return nanos < 0
+        return isOfSlowClocks(nanos)
                 ? Long.MAX_VALUE
                 : nanos + TimeUnit.MICROSECONDS.toNanos(Dating.TOLERANCE_MICROS);
     }
