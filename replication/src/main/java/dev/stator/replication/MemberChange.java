@@ -79,17 +79,17 @@ final class MemberChange {
      */
     private boolean needsAbsentMember(
             Configuration present, Map<NodeId, Progress> followers, long nowNanos) {
-        List<NodeId> answering =
+        List<NodeId> accepting =
                 present.all().stream()
                         .map(Member::node)
-                        .filter(node -> !isSilent(followers.get(node), nowNanos))
+                        .filter(node -> takesEntries(followers.get(node), nowNanos))
                         .toList();
         boolean isNeeded = false;
         boolean lacksItems = false;
         for (Member member : wanted) {
             Progress follower = followers.get(member.node());
             if (!member.votes() && present.hasVoter(member.node())) {
-                isNeeded |= answering.contains(member.node()) || !present.isQuorum(answering);
+                isNeeded |= accepting.contains(member.node()) || !present.isQuorum(accepting);
             }
             lacksItems |=
                     member.role() == Member.Role.STORAGE && follower != null && !follower.flushes();
@@ -177,6 +177,10 @@ final class MemberChange {
      */
     private static boolean isSilent(@Nullable Progress follower, long nowNanos) {
         return follower != null && !follower.holdsGrant(nowNanos);
+    }
+
+    private static boolean takesEntries(@Nullable Progress follower, long nowNanos) {
+        return follower == null || (follower.holdsGrant(nowNanos) && !follower.needsSnapshot);
     }
 
     /** Whether a member gets a vote, or items, that it does not have yet. */

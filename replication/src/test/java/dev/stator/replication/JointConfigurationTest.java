@@ -127,6 +127,15 @@ class JointConfigurationTest extends OneMember {
         assertThat(proposesStandIn()).isTrue();
     }
 
+    @Test
+    void aMemberThatNeedsASnapshotCommitsNoStandIn() {
+        Ballot ballot = prepareStandIn();
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        assertThat(member.group.holdsLease(now)).isTrue();
+        assertThat(proposesStandIn()).isFalse();
+    }
+
     /** It may yet hear that it was removed before. */
     @Test
     void whoHoldsNothingOfTheBallotGrantsNothingInIt() {
