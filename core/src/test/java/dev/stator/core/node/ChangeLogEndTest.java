@@ -6,7 +6,9 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.SplitHistory;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupRecord;
 import java.util.List;
@@ -16,10 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica starts whose checkpoint says that the change log reaches LSN 9. */
+/** A change log that ends before its store has a gap, also after a crash. */
 class ChangeLogEndTest extends ShardFixture {
     private static final Ballot LED_BY_B = new Ballot(1, B);
 
+    /** The replica's checkpoint says that the change log reaches LSN 9. */
     private void startWithChangeLogEndingAt(long keptLsn) {
         var cut = new GroupRecord.Checkpoint(LED_BY_B, 12, LED_BY_B, List.of());
         var records = PartitionState.Records.NONE.withOwnRows();
@@ -42,6 +45,24 @@ class ChangeLogEndTest extends ShardFixture {
         startWithChangeLogEndingAt(keptLsn);
         assertThat(effects.logBegins).containsExactly(9L);
         assertThat(shard.status(0)).as("before the gap is durable").isEmpty();
+    }
+
+    /** A log replica's own log reaches the snapshot, so a start would not find the gap. */
+    @Test
+    void theGapOfASnapshotIsDurableBeforeTheStoreGetsItsEnd() {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
+        byte[] state =
+                new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE)
+                        .encode();
+
+        deliver(B, new SnapshotChunk(GROUP, 1, 0, 20, state, List.of(), true));
+
+        assertThat(effects.logBegins).containsExactly(20L);
+        assertThat(effects.batches).map(StoreBatch::appliedLsn).doesNotContain(20L);
+        effects.logFlushes.getLast().run();
+        assertThat(effects.batches).map(StoreBatch::appliedLsn).contains(20L);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.stator.core.node.snapshot;
 
+import dev.stator.core.format.PartitionState;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ShardPort;
@@ -152,15 +153,32 @@ final class SnapshotWriter {
 
     private void writeBatch(SnapshotChunk chunk, Runnable then) {
         if (chunk.last()) {
-            apply(new StorePosition(chunk.lsn(), chunk.state()), List.of(), chunk.writes());
-            port.logBegins(descriptor.group(), chunk.lsn());
-            port.flushStore(unlessEnded(then));
+            complete(chunk, then);
             return;
         }
         store(chunk.to(), chunk.span().map(Span::rangeDeletes).orElse(List.of()), chunk.writes());
         // The leader keeps the log for these changes only until later rows are acknowledged.
         needsFlush |= !chunk.hasRows();
         then.run();
+    }
+
+    /**
+     * Where there may be a stream, the change log's gap is durable before the store is whole. A
+     * start cannot find that gap if the replica's own log reaches the snapshot, as a log replica's
+     * does.
+     */
+    private void complete(SnapshotChunk last, Runnable then) {
+        Runnable write =
+                () -> {
+                    apply(new StorePosition(last.lsn(), last.state()), List.of(), last.writes());
+                    port.flushStore(unlessEnded(then));
+                };
+        port.logBegins(descriptor.group(), last.lsn());
+        if (PartitionState.decode(last.state()).records().ownRows()) {
+            port.flushLog(unlessEnded(write));
+        } else {
+            write.run();
+        }
     }
 
     private void afterFlush(Runnable then) {
