@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * a recent jump of the wall clock against the monotonic clock, and a present difference from half
  * of all clocks. The shard cannot know which clock is right, so the interval suits either.
  *
- * <p>The clocks are read only when a leader needs the interval. So a wrong clock that is corrected
- * while the shard leads nothing leaves no interval.
+ * <p>Only a leader notices a first jump. So a wrong clock that is corrected while the shard leads
+ * nothing leaves no interval. After that the clocks are {@linkplain #watch watched}.
  */
 public final class ClockJumps {
     /** Several marks tell of a jump, since no other node has a copy of a mark. */
@@ -28,12 +28,14 @@ public final class ClockJumps {
     private final LongSupplier monotonicMicros;
     private final LongSupplier disputedMicros;
 
-    /**
-     * The last reading of the wall clock, or zero, and how far that was above the monotonic one.
-     */
-    private long lastMicros;
+    /** A leader's last reading of the wall clock, or zero, and of the monotonic one. */
+    private long ledAtMicros;
 
+    private long ledAtMonotonicMicros;
+
+    /** How far the wall clock was above the monotonic one at the last reading. */
     private long offsetMicros;
+
     private long jumpedAtMonotonicMicros;
     private Doubt ofJumps = Doubt.NONE;
     private Doubt present = Doubt.NONE;
@@ -50,24 +52,44 @@ public final class ClockJumps {
 
     /** Returns the interval for what is made at this reading of the wall clock. */
     public Doubt doubtAt(long nowMicros) {
-        for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
+        if (nowMicros != ledAtMicros) {
+            readClocks(true);
+        }
+        return present;
+    }
+
+    /**
+     * To be called with each tick. A correction that is noticed only at the next leadership would
+     * stretch the interval until then, over times that were offered for restores meanwhile.
+     */
+    public void watch() {
+        if (!ofJumps.isEmpty()) {
+            readClocks(false);
+        }
+    }
+
+    private void readClocks(boolean leads) {
+        for (int i = 0; i < READINGS_MAX; i++) {
             long monotonic = monotonicMicros.getAsLong();
             long wall = wallMicros.getAsLong();
             long disputed = disputedMicros.getAsLong();
             if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
                 read(wall, monotonic, disputed);
-                break;
+                if (leads) {
+                    ledAtMicros = wall;
+                    ledAtMonotonicMicros = monotonic;
+                }
+                return;
             }
         }
-        return present;
     }
 
     private void read(long wall, long monotonic, long disputed) {
-        if (monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
+        boolean hasLedLately = ledAtMicros != 0 && monotonic - ledAtMonotonicMicros < MEMORY_MICROS;
+        if (!hasLedLately || monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
             ofJumps = Doubt.NONE;
         }
         long expected = monotonic + offsetMicros;
-        boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
         if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
             ofJumps =
                     wall > expected
@@ -75,7 +97,6 @@ public final class ClockJumps {
                             : afterSetBack(expected, wall);
             jumpedAtMonotonicMicros = monotonic;
         }
-        lastMicros = wall;
         offsetMicros = wall - monotonic;
         present = disputed == 0 ? ofJumps : ofJumps.and(Doubt.between(wall, wall + disputed));
     }

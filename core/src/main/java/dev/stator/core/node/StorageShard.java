@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.core.clock.ClockJumps;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
 import dev.stator.core.node.port.ShardPort;
@@ -321,6 +322,10 @@ public final class StorageShard {
         }
         shard.leases().onTick(now, this::sendToNode);
         watchPeers();
+        ClockJumps jumps = shard.clockJumps();
+        if (jumps != null) {
+            jumps.watch();
+        }
         parts.handOver.onTick();
         hurry(replicas.find(GroupId.SYSTEM));
         shard.awake().onTick(now, parts.handOver.mayCampaign());

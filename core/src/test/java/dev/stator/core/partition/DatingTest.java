@@ -106,6 +106,37 @@ class DatingTest {
     }
 
     @Test
+    void aCorrectionWhileNothingIsLedEndsTheDoubtWhenItHappens() {
+        pass(SECOND, -120 * SECOND);
+        assertThat(doubtOfMark().toMicros()).isEqualTo(START + SECOND);
+        pass(2 * SECOND, 0);
+        host.clockJumps.watch();
+
+        pass(60 * SECOND, 0);
+
+        assertThat(doubtOfMark().toMicros()).isEqualTo(START + 3 * SECOND);
+    }
+
+    @Test
+    void aWrongClockWhileNothingIsLedLeavesNoDoubt() {
+        pass(SECOND, HOUR);
+        host.clockJumps.watch();
+        pass(SECOND, 0);
+        host.clockJumps.watch();
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @Test
+    void aCorrectionIsForgottenFiveMinutesAfterTheLastLeadership() {
+        pass(SECOND, 5 * SECOND);
+        assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
+        pass(299 * SECOND, 0);
+        host.clockJumps.watch();
+        pass(SECOND, 0);
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @Test
     void aJumpThatIsUndoneDoubtsNoEarlierTime() {
         pass(SECOND, 5 * SECOND);
         leader.call(put("a", 1));
