@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * a recent jump of the wall clock against the monotonic clock, and a present difference from half
  * of all clocks. The shard cannot know which clock is right, so the interval suits either.
  *
- * <p>Only a leader notices a first jump. So a wrong clock that is corrected while the shard leads
- * nothing leaves no interval. After that the clocks are {@linkplain #watch watched}.
+ * <p>A jump is a difference between two readings by leaders. So a wrong clock that is corrected
+ * while the shard leads nothing leaves no interval. {@link #watch} only finds when a jump happened.
  */
 public final class ClockJumps {
     /** Several marks tell of a jump, since no other node has a copy of a mark. */
@@ -28,15 +28,19 @@ public final class ClockJumps {
     private final LongSupplier monotonicMicros;
     private final LongSupplier disputedMicros;
 
-    /** A leader's last reading of the wall clock, or zero, and of the monotonic one. */
-    private long ledAtMicros;
+    /**
+     * The last reading of the wall clock, or zero, and how far that was above the monotonic one.
+     */
+    private long lastMicros;
 
-    private long ledAtMonotonicMicros;
-
-    /** How far the wall clock was above the monotonic one at the last reading. */
     private long offsetMicros;
-
     private long jumpedAtMonotonicMicros;
+
+    /** The offset that the clocks have kept, and since when. */
+    private long steadyOffsetMicros;
+
+    private long steadySinceMonotonicMicros;
+
     private Doubt ofJumps = Doubt.NONE;
     private Doubt present = Doubt.NONE;
 
@@ -52,60 +56,63 @@ public final class ClockJumps {
 
     /** Returns the interval for what is made at this reading of the wall clock. */
     public Doubt doubtAt(long nowMicros) {
-        if (nowMicros != ledAtMicros) {
-            readClocks(true);
-        }
-        return present;
-    }
-
-    /**
-     * To be called with each tick. A correction that is noticed only at the next leadership would
-     * stretch the interval until then, over times that were offered for restores meanwhile.
-     */
-    public void watch() {
-        if (!ofJumps.isEmpty()) {
-            readClocks(false);
-        }
-    }
-
-    private void readClocks(boolean leads) {
-        for (int i = 0; i < READINGS_MAX; i++) {
+        for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
             long monotonic = monotonicMicros.getAsLong();
             long wall = wallMicros.getAsLong();
             long disputed = disputedMicros.getAsLong();
             if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
                 read(wall, monotonic, disputed);
-                if (leads) {
-                    ledAtMicros = wall;
-                    ledAtMonotonicMicros = monotonic;
-                }
-                return;
+                break;
             }
+        }
+        return present;
+    }
+
+    /**
+     * To be called with each tick. Otherwise a jump would count as of the next leadership, and take
+     * the times until then, which may have been offered for restores.
+     */
+    public void watch() {
+        long wall = wallMicros.getAsLong();
+        noteStep(wall, monotonicMicros.getAsLong());
+    }
+
+    /** An interrupted reading looks like a step, which only makes a jump count as later. */
+    private void noteStep(long wall, long monotonic) {
+        if (Math.abs(wall - monotonic - steadyOffsetMicros) > TOLERANCE_MICROS / 2) {
+            steadyOffsetMicros = wall - monotonic;
+            steadySinceMonotonicMicros = monotonic;
         }
     }
 
     private void read(long wall, long monotonic, long disputed) {
-        boolean hasLedLately = ledAtMicros != 0 && monotonic - ledAtMonotonicMicros < MEMORY_MICROS;
-        if (!hasLedLately || monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
+        noteStep(wall, monotonic);
+        if (monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
             ofJumps = Doubt.NONE;
         }
         long expected = monotonic + offsetMicros;
+        boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
         if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
-            ofJumps =
-                    wall > expected
-                            ? ofJumps.and(Doubt.between(expected, wall))
-                            : afterSetBack(expected, wall);
+            ofJumps = afterJump(expected, wall, monotonic - steadySinceMonotonicMicros);
             jumpedAtMonotonicMicros = monotonic;
         }
+        lastMicros = wall;
         offsetMicros = wall - monotonic;
+        steadyOffsetMicros = offsetMicros;
         present = disputed == 0 ? ofJumps : ofJumps.and(Doubt.between(wall, wall + disputed));
+    }
+
+    private Doubt afterJump(long expected, long wall, long agoMicros) {
+        if (expected - wall > Dating.SET_BACK_MICROS_MAX) {
+            return ofJumps.below(wall); // The archive sees so long a jump by itself.
+        }
+        return wall > expected
+                ? ofJumps.and(Doubt.between(expected - agoMicros, wall - agoMicros))
+                : afterSetBack(expected - agoMicros, wall - agoMicros);
     }
 
     private Doubt afterSetBack(long fromMicros, long toMicros) {
         long micros = fromMicros - toMicros;
-        if (micros > Dating.SET_BACK_MICROS_MAX) {
-            return ofJumps.below(toMicros); // The archive sees so long a jump by itself.
-        }
         boolean undoes =
                 Math.abs(ofJumps.toMicros() - ofJumps.fromMicros() - micros) <= TOLERANCE_MICROS;
         return undoes

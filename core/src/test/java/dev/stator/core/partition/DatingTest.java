@@ -105,35 +105,33 @@ class DatingTest {
         assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
     }
 
-    @Test
-    void aCorrectionWhileNothingIsLedEndsTheDoubtWhenItHappens() {
-        pass(SECOND, -120 * SECOND);
-        assertThat(doubtOfMark().toMicros()).isEqualTo(START + SECOND);
+    @ParameterizedTest
+    @ValueSource(longs = {-120 * SECOND, 5 * SECOND})
+    void aCorrectionWhileNothingIsLedCountsFromWhenItHappened(long aheadMicros) {
+        pass(SECOND, aheadMicros);
+        assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
         pass(2 * SECOND, 0);
         host.clockJumps.watch();
+        long endMicros = rightMicros + Math.max(0, aheadMicros);
 
-        pass(60 * SECOND, 0);
-
-        assertThat(doubtOfMark().toMicros()).isEqualTo(START + 3 * SECOND);
-    }
-
-    @Test
-    void aWrongClockWhileNothingIsLedLeavesNoDoubt() {
-        pass(SECOND, HOUR);
+        pass(200 * SECOND, 0);
         host.clockJumps.watch();
-        pass(SECOND, 0);
-        host.clockJumps.watch();
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
-    }
 
-    @Test
-    void aCorrectionIsForgottenFiveMinutesAfterTheLastLeadership() {
-        pass(SECOND, 5 * SECOND);
-        assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark().toMicros()).isEqualTo(endMicros);
         pass(299 * SECOND, 0);
+        assertThat(doubtOfMark().toMicros()).as("told for five minutes").isEqualTo(endMicros);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-HOUR, -3 * SECOND, HOUR})
+    void aWrongClockWhileNothingIsLedChangesNoDoubt(long offMicros) {
+        pass(SECOND, 5 * SECOND);
+        Doubt before = doubtOfMark();
+        pass(SECOND, offMicros);
         host.clockJumps.watch();
-        pass(SECOND, 0);
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        pass(SECOND, 5 * SECOND);
+        host.clockJumps.watch();
+        assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(Doubt.NONE);
     }
 
     @Test
