@@ -12,8 +12,10 @@ import java.util.function.LongSupplier;
  * a recent jump of the wall clock against the monotonic clock, and a present difference from half
  * of all clocks. The shard cannot know which clock is right, so the interval suits either.
  *
- * <p>A jump is a difference between two readings by leaders. So a wrong clock that is corrected
- * while the shard leads nothing leaves no interval. {@link #watch} only finds when a jump happened.
+ * <p>A jump is a difference between two readings by leaders. So a clock that goes wrong and is
+ * corrected between two readings leaves no interval. A first jump counts as of its reading, since
+ * the entry that is made then may have a wrong time. A further one may be the correction, and
+ * counts as of the last step that {@link #watch} has seen.
  */
 public final class ClockJumps {
     /** Several marks tell of a jump, since no other node has a copy of a mark. */
@@ -69,8 +71,8 @@ public final class ClockJumps {
     }
 
     /**
-     * To be called with each tick. Otherwise a jump would count as of the next leadership, and take
-     * the times until then, which may have been offered for restores.
+     * To be called with each tick. Otherwise a correction would count as of the next leadership,
+     * and take the times until then, which may have been offered for restores.
      */
     public void watch() {
         long wall = wallMicros.getAsLong();
@@ -93,7 +95,8 @@ public final class ClockJumps {
         long expected = monotonic + offsetMicros;
         boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
         if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
-            ofJumps = afterJump(expected, wall, monotonic - steadySinceMonotonicMicros);
+            long agoMicros = ofJumps.isEmpty() ? 0 : monotonic - steadySinceMonotonicMicros;
+            ofJumps = afterJump(expected, wall, agoMicros);
             jumpedAtMonotonicMicros = monotonic;
         }
         lastMicros = wall;

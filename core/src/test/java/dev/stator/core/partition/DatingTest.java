@@ -135,6 +135,15 @@ class DatingTest {
     }
 
     @Test
+    void aFirstJumpDoubtsTheTimeOfTheEntryThatFindsIt() {
+        pass(SECOND, 5 * SECOND);
+        host.clockJumps.watch();
+        pass(100 * SECOND, 5 * SECOND);
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(new Doubt(rightMicros, rightMicros + 5 * SECOND, false));
+    }
+
+    @Test
     void aJumpThatIsUndoneDoubtsNoEarlierTime() {
         pass(SECOND, 5 * SECOND);
         leader.call(put("a", 1));
