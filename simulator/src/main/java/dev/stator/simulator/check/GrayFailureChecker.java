@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>No group changes its leader again and again.
  * </ul>
  *
- * <p>The manual allows four exceptions. A write that is sent over a flickering link may have an
- * unknown outcome. A request may time out while it needs a leader whose links all flicker. A leader
- * outbids a rival of its own election, and the outcome of its pending writes is then unknown. Below
- * the feature level of relays, a write over any broken link may be lost, and a single broken link
- * may fail any request. Each write with an unknown outcome excuses one request that was pending at
- * its router.
+ * <p>The manual allows four exceptions. A write that is sent over a flickering link, or through a
+ * relay that is being removed, may have an unknown outcome. A request may time out while it needs a
+ * leader whose links all flicker. A leader outbids a rival of its own election, and the outcome of
+ * its pending writes is then unknown. Below the feature level of relays, a write over any broken
+ * link may be lost, and a single broken link may fail any request. Each write with an unknown
+ * outcome excuses one request that was pending at its router.
  */
 public final class GrayFailureChecker {
 
@@ -83,6 +83,9 @@ public final class GrayFailureChecker {
     private final boolean hasRelays;
     private final Map<GroupId, Group> groups = new TreeMap<>();
     private final OpenWrites writes = new OpenWrites();
+
+    /** When each machine was first seen outside the cluster. Never iterated. */
+    private final Map<NodeId, Long> departureNanos = new HashMap<>();
 
     private final List<FlickeringCall> flickeringCalls = new ArrayList<>();
 
@@ -142,6 +145,7 @@ public final class GrayFailureChecker {
         if (!lasts()) {
             return;
         }
+        cluster.apart().forEach(node -> departureNanos.putIfAbsent(node.id(), nowNanos()));
         Map<GroupId, Integer> healthyMembers = new HashMap<>();
         for (SimulatedNode node : cluster.nodes()) {
             List<ReplicaStatus> replicas = node.replicas();
@@ -281,7 +285,7 @@ public final class GrayFailureChecker {
         boolean isRisked =
                 failure.separates(cluster.node(envelope.from().node()), via)
                         || failure.separates(via, cluster.node(envelope.to().node()));
-        writes.routed(envelope, isRisked, nowNanos());
+        writes.routed(envelope, next, isRisked, nowNanos());
         if (isRisked
                 && envelope.message() instanceof Message.PartitionCall call
                 && call.waiter().isClient()
@@ -383,9 +387,18 @@ public final class GrayFailureChecker {
     }
 
     private boolean excuses(OpenWrites.Write write, long calledNanos) {
-        boolean mayBeLost = write.isRisked() && (failure.flicker().isPresent() || !hasRelays);
+        boolean mayBeLost =
+                (write.isRisked() && (failure.flicker().isPresent() || !hasRelays))
+                        || write.relays().stream()
+                                .anyMatch(relay -> leftAround(relay, write.sentNanos()));
         return write.sentNanos() >= calledNanos
                 && (mayBeLost || group(write.group()).outbidNanos >= calledNanos);
+    }
+
+    /** Returns whether the node has left the cluster within a second of this time. */
+    private boolean leftAround(NodeId node, long nanos) {
+        Long left = departureNanos.get(node);
+        return left != null && Math.abs(left - nanos) < EARLY_NANOS;
     }
 
     private void violated(String what) {

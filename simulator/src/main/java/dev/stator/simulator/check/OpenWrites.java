@@ -12,17 +12,20 @@ import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The writes that have left their routers, and whose outcome those routers have not learnt. */
 final class OpenWrites {
 
     /**
      * @param isRisked whether the write or its answer was sent over a failing link
+     * @param relays through which the write or its answer was sent
      */
-    record Write(GroupId group, long sentNanos, boolean isRisked) {}
+    record Write(GroupId group, long sentNanos, boolean isRisked, List<NodeId> relays) {}
 
     private record Call(NodeId router, long id) {
         Call(Address router, long id) {
@@ -34,26 +37,35 @@ final class OpenWrites {
     private final Map<Call, Write> open = new LinkedHashMap<>();
 
     /**
+     * @param next the message's receiver, or a relay
      * @param isRisked whether the message's path has a failing link
      */
-    void routed(Envelope envelope, boolean isRisked, long nowNanos) {
+    void routed(Envelope envelope, NodeId next, boolean isRisked, long nowNanos) {
+        List<NodeId> relays = next.equals(envelope.to().node()) ? List.of() : List.of(next);
         switch (envelope.message()) {
             case Message.PartitionCall call when isNeverRepeated(call.request()) ->
                     open.put(
                             new Call(envelope.from(), call.callId()),
-                            new Write(call.group(), nowNanos, isRisked));
+                            new Write(call.group(), nowNanos, isRisked, relays));
             case AdminMessage.AdminCall call
                     when !(call.request() instanceof AdminRequest.ReadOnly) ->
                     open.put(
                             new Call(envelope.from(), call.callId()),
-                            new Write(GroupId.SYSTEM, nowNanos, isRisked));
-            case Message _ when isRisked -> answeredBy(envelope).ifPresent(this::risk);
-            case Message _ -> {}
+                            new Write(GroupId.SYSTEM, nowNanos, isRisked, relays));
+            case Message _ ->
+                    answeredBy(envelope).ifPresent(call -> answered(call, isRisked, relays));
         }
     }
 
-    private void risk(Call call) {
-        open.computeIfPresent(call, (_, write) -> new Write(write.group, write.sentNanos, true));
+    private void answered(Call call, boolean isRisked, List<NodeId> relays) {
+        open.computeIfPresent(
+                call,
+                (_, write) ->
+                        new Write(
+                                write.group,
+                                write.sentNanos,
+                                write.isRisked || isRisked,
+                                Stream.concat(write.relays.stream(), relays.stream()).toList()));
     }
 
     private static boolean isNeverRepeated(PartitionRequest<?> request) {
