@@ -32,13 +32,14 @@ class DatingTest {
     private final ScriptedHost host = leader.host;
     private long rightMicros = START;
     private long disputedMicros;
+    private final ClockJumps jumps =
+            new ClockJumps(
+                    () -> host.wallClockMillis * 1000, () -> rightMicros, () -> disputedMicros);
 
     @BeforeEach
     void setClock() {
         pass(0, 0);
-        host.clockJumps =
-                new ClockJumps(
-                        () -> host.wallClockMillis * 1000, () -> rightMicros, () -> disputedMicros);
+        host.clockJumps = jumps;
         assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
     }
 
@@ -111,11 +112,11 @@ class DatingTest {
         pass(SECOND, aheadMicros);
         assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
         pass(2 * SECOND, 0);
-        host.clockJumps.watch();
+        jumps.watch();
         long endMicros = rightMicros + Math.max(0, aheadMicros);
 
         pass(200 * SECOND, 0);
-        host.clockJumps.watch();
+        jumps.watch();
 
         assertThat(doubtOfMark().toMicros()).isEqualTo(endMicros);
         pass(299 * SECOND, 0);
@@ -128,16 +129,16 @@ class DatingTest {
         pass(SECOND, 5 * SECOND);
         Doubt before = doubtOfMark();
         pass(SECOND, offMicros);
-        host.clockJumps.watch();
+        jumps.watch();
         pass(SECOND, 5 * SECOND);
-        host.clockJumps.watch();
+        jumps.watch();
         assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(Doubt.NONE);
     }
 
     @Test
     void aFirstJumpDoubtsTheTimeOfTheEntryThatFindsIt() {
         pass(SECOND, 5 * SECOND);
-        host.clockJumps.watch();
+        jumps.watch();
         pass(100 * SECOND, 5 * SECOND);
         assertThat(datingOf(put("a", 1)).doubt())
                 .isEqualTo(new Doubt(rightMicros, rightMicros + 5 * SECOND, false));
