@@ -224,7 +224,8 @@ final class StoreProcess {
         busy = !tasks.isEmpty();
         hastened &= busy; // What is wanted may be among the rest.
         if (busy) {
-            planWork(hastened ? HASTENED_NANOS : process.node().conditions().apply().draw(random));
+            boolean goesOn = hastened || task instanceof Ingest; // The server gathers only batches.
+            planWork(goesOn ? HASTENED_NANOS : process.node().conditions().apply().draw(random));
         }
     }
 
