@@ -80,11 +80,20 @@ final class SnapshotSource {
      * @return the LSN above which the log must be kept
      */
     long resume(SnapshotCursor held) {
-        if (held.isStart() || held.lsn() < replica.group().baseLsn() || isSplitSince(held)) {
+        if (held.isStart()
+                || held.lsn() < replica.group().baseLsn()
+                || awaitsCommit(held)
+                || isSplitSince(held)) {
             return viewed.appliedLsn();
         }
         cursor = held;
         return held.lsn();
+    }
+
+    /** A new leader may need this very receiver to commit what its predecessor had sent it. */
+    private boolean awaitsCommit(SnapshotCursor held) {
+        return replica.group().committedLsn() < held.lsn()
+                && held.lsn() <= replica.group().lastLsn();
     }
 
     /**

@@ -220,6 +220,10 @@ class SnapshotSendingTest extends ShardFixture {
 
     /** Offers C a snapshot of twenty chunks, and returns its number. */
     private long offer() {
+        return offer(true);
+    }
+
+    private long offer(boolean hasCommitted) {
         for (int i = 0; i < 20; i++) {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
             effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes()]);
@@ -227,8 +231,10 @@ class SnapshotSendingTest extends ShardFixture {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         Ballot led = lead();
-        answer(new GroupMessage.Accepted(led, 1, 1, 0, 0), 0);
-        shard.onStoreApplied(GROUP, 1, 0);
+        if (hasCommitted) {
+            answer(new GroupMessage.Accepted(led, 1, 1, 0, 0), 0);
+            shard.onStoreApplied(GROUP, 1, 0);
+        }
         deliver(
                 C,
                 new Message.Replication(
@@ -303,6 +309,18 @@ class SnapshotSendingTest extends ShardFixture {
 
         assertThat(chunks).flatMap(SnapshotMessage.SnapshotChunk::writes).hasSize(goesOn ? 1 : 0);
         assertThat(effects.views.getFirst().open).isEqualTo(goesOn);
+    }
+
+    /** With the third member lost, nothing is committed before this receiver has its items. */
+    @Test
+    void aSnapshotStartsOverFromACursorThatThisLeaderHasYetToCommit() {
+        long id = offer(false);
+        SnapshotCursor held = new SnapshotCursor(effects.rows.lastKey(), 1, STATE);
+
+        var chunks = chunksAfter(new SnapshotMessage.SnapshotWanted(GROUP, id, held), 0);
+
+        assertThat(chunks).hasSize(SnapshotTransfer.WINDOW);
+        assertThat(chunks.getFirst().span().orElseThrow().from().isStart()).isTrue();
     }
 
     @Test
