@@ -82,7 +82,7 @@ final class SnapshotSource {
     long resume(SnapshotCursor held) {
         if (held.isStart()
                 || held.lsn() < replica.group().baseLsn()
-                || awaitsCommit(held)
+                || (awaitsCommit(held) && !replica.storage().isDamaged())
                 || isSplitSince(held)) {
             return viewed.appliedLsn();
         }
@@ -90,7 +90,10 @@ final class SnapshotSource {
         return held.lsn();
     }
 
-    /** A new leader may need this very receiver to commit what its predecessor had sent it. */
+    /**
+     * A new leader may need this very receiver to commit what its predecessor had sent it. One that
+     * is damaged waits all the same, since the receiver may have rows that it lacks.
+     */
     private boolean awaitsCommit(SnapshotCursor held) {
         return replica.group().committedLsn() < held.lsn()
                 && held.lsn() <= replica.group().lastLsn();
