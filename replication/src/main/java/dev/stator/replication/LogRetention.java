@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
  * How much of its log a leader keeps, in memory and so on the disks of all members.
  *
  * <p>What two storage replicas have flushed may go: then it can be lost with one more disk and
- * nothing is missing. One of them must be able to lead, since only a leader sends snapshots. A
- * member that lags holds it back until the log is too large, or the node has no room for so many
- * logs. Then the member is left behind, and needs a snapshot.
+ * nothing is missing. One of them must be able to lead, since only a leader sends snapshots. An
+ * absent member does not count: it could not take over. A member that lags holds it back until the
+ * log is too large, or the node has no room for so many logs. Then the member is left behind, and
+ * needs a snapshot.
  *
  * <p>While it gets one, and until it has caught up from there, the log above the snapshot stays: or
  * the next snapshot would be due when this one arrives. Nor is anything cut while this leader's is
@@ -120,7 +121,10 @@ final class LogRetention {
         sendsSpared = false;
         storesAlone = !followers.isEmpty();
         for (Progress follower : followers) {
-            storesAlone &= !follower.flushes() || !leases.hears(follower.node, nowNanos);
+            storesAlone &=
+                    !follower.flushes()
+                            || isAbsent(follower)
+                            || !leases.hears(follower.node, nowNanos);
             follower.endCatchUp(safe);
             boolean catchesUp = follower.catchesUp(leases.timing().stallNanos(), nowNanos);
             boolean isSpared =
@@ -159,7 +163,7 @@ final class LogRetention {
         for (Progress follower : followers) {
             if (follower.storesItems) {
                 storing++;
-                long flushed = follower.flushedLsn;
+                long flushed = isAbsent(follower) ? 0 : follower.flushedLsn;
                 second = Math.max(second, Math.min(highest, flushed));
                 highest = Math.max(highest, flushed);
                 if (acceptor.log().configuration().mayLead(follower.node)) {
@@ -168,5 +172,9 @@ final class LogRetention {
             }
         }
         return storing == 1 ? highest : Math.min(second, byElectable);
+    }
+
+    private boolean isAbsent(Progress follower) {
+        return acceptor.log().configuration().has(follower.node, Member.Role.ABSENT);
     }
 }

@@ -73,9 +73,9 @@ final class MemberChange {
 
     /**
      * Whether a member that is to become absent keeps its vote for now. An absent member cannot
-     * lead, so nobody might after the loss of the leader if another one lacks its items. That is
-     * risked only while the member is silent and the change can be committed without it. Otherwise
-     * it would be committed just when the member is back.
+     * lead, so nobody might after the loss of the leader if another one lacks its items, as a
+     * silent one may. That is risked only while the member is silent and the change can be
+     * committed without it. Otherwise it would be committed just when the member is back.
      */
     private boolean needsAbsentMember(
             Configuration present, Map<NodeId, Progress> followers, long nowNanos) {
@@ -92,7 +92,9 @@ final class MemberChange {
                 isNeeded |= accepting.contains(member.node()) || !present.isQuorum(accepting);
             }
             lacksItems |=
-                    member.role() == Member.Role.STORAGE && follower != null && !follower.flushes();
+                    member.role() == Member.Role.STORAGE
+                            && follower != null
+                            && !(follower.flushes() && follower.holdsGrant(nowNanos));
         }
         return isNeeded && lacksItems;
     }

@@ -118,6 +118,19 @@ class JointConfigurationTest extends OneMember {
         assertThat(proposesStandIn()).isTrue();
     }
 
+    /** The log may have been cut past the silent one. */
+    @Test
+    void aMemberThatIsBackKeepsItsVoteWhileAnotherOneIsSilent() {
+        prepareStandIn();
+        Ballot ballot = member.group.leaderBallot();
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
+        member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
+        renewedBy(C, 1);
+        assertThat(proposesStandIn()).isFalse();
+        renewedBy(B, 1);
+        assertThat(proposesStandIn()).isTrue();
+    }
+
     /** The items may take long, or never come to a full disk. */
     @Test
     void aSilentMemberGetsItsStandInOnceOneWithoutItemsCanCommitThat() {
@@ -288,7 +301,8 @@ class JointConfigurationTest extends OneMember {
         List<Member> awaiting = List.of(storing(A), storing(D), new Member(E, Member.Role.ABSENT));
         for (long lsn = 2; lsn <= 5; lsn++) {
             member.receive(B, confirmed(ballot, lsn));
-            member.receive(D, confirmed(ballot, lsn));
+            renewedBy(D, 1);
+            member.receive(D, new GroupMessage.Accepted(ballot, lsn, 0, 1, 1));
             member.group.changeMembers(awaiting, now);
         }
         assertThat(member.group.configuration().members()).isEqualTo(awaiting);

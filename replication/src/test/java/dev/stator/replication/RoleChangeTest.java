@@ -105,6 +105,30 @@ class RoleChangeTest extends OneMember {
         assertThat(member.takeSent(B, GroupMessage.Accept.class).getLast().trimLsn()).isZero();
     }
 
+    /** If A were lost, B would need a snapshot, and nobody could lead to send it. */
+    @Test
+    void anAbsentMembersStoreLetsNoStorageMemberBeLeftBehind() {
+        NodeId d = new NodeId(0, 4);
+        List<Member> members =
+                List.of(storing(A), storing(B), logging(C), new Member(d, Member.Role.ABSENT));
+        member = new MemberA(false, 0, List.of(), Limits.DEFAULT);
+        member.group.startFrom(0, Ballot.NONE, Configuration.first(members));
+        Ballot ballot = lead();
+        now += 2 * TIMING.leaseNanos(); // B is silent.
+        member.leases.link(d).hear(1, now);
+        member.receive(C, confirmed(ballot, 1));
+        member.receive(d, flushed(ballot, 1, 1));
+        member.group.onFlushed(1);
+
+        member.group.leaveBehind(now);
+        assertThat(member.group.baseLsn()).isZero();
+        assertThat(member.group.keptLog()).as("it counts for the bound").isNotEqualTo(KeptLog.NONE);
+
+        member.receive(B, flushed(ballot, 1, 1));
+        member.group.leaveBehind(now);
+        assertThat(member.group.baseLsn()).isEqualTo(1);
+    }
+
     /** Another leader may not have that configuration, and count on the items. */
     @Test
     void aStorageMemberKeepsItsItemsUntilTheJointConfigurationEnds() {
