@@ -121,7 +121,10 @@ final class ClockIncidents {
         } else if (isAhead) {
             release(isAll && restarts ? 0 : beganMillis);
         } else {
-            release(beganMillis - (isAll ? SET_BACK_MAX.toMillis() : 0));
+            release(
+                    beganMillis
+                            - lostByLongSetBack(size, isAll ? SET_BACK_MAX : Duration.ZERO)
+                                    .toMillis());
         }
     }
 
@@ -169,7 +172,7 @@ final class ClockIncidents {
                     times.getFirst()
                             - (error.compareTo(SET_BACK_MAX) <= 0
                                             ? error.plus(AHEAD_BEFORE)
-                                            : SET_BACK_MAX)
+                                            : lostByLongSetBack(error, SET_BACK_MAX))
                                     .toMillis());
         } else {
             site.hasMovedWhileBehind |= !keepsPlace;
@@ -255,8 +258,14 @@ final class ClockIncidents {
         }
     }
 
+    /** Clocks that are set back into an earlier gap take all the time from there on. */
+    private Duration lostByLongSetBack(Duration error, Duration otherwise) {
+        return site.mayHaveClockGap ? error : otherwise;
+    }
+
     /** The moments from one on may be refused for the clock, if health tells of that. */
     private void release(long fromMillis) {
+        site.mayHaveClockGap = true;
         for (Moment moment : List.copyOf(site.promises.moments)) {
             if (moment.millis() >= fromMillis - MARGIN.toMillis()) {
                 claims.releaseIfClockRefuses(moment, restores.failureOf(moment));

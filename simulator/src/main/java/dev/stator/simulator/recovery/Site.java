@@ -57,6 +57,9 @@ final class Site {
 
     final List<Correction> corrections = new ArrayList<>();
 
+    /** Whether wrong clocks may have left a gap in a recovery window. */
+    boolean mayHaveClockGap;
+
     private final String name;
     private SimulatedArchive archive;
     private boolean isUp;
