@@ -642,8 +642,10 @@ final class Leadership {
      * fares is a matter of the whole node, which resigns for all groups at once.
      */
     boolean stalled(long nowNanos) {
+        boolean retreats = handsOver && !leases.hasSteadyQuorum(configuration(), nowNanos);
+        long patienceNanos = retreats ? leases.timing().leaseNanos() : leases.timing().stallNanos();
         return acceptor.committedLsn() < persistedToLsn // The time counts from the flush.
-                && nowNanos - progressAtNanos >= leases.timing().stallNanos()
+                && nowNanos - progressAtNanos >= patienceNanos
                 && !MemberChange.isLastWithItems(configuration(), followers);
     }
 

@@ -223,6 +223,33 @@ class LeadershipEndTest extends OneMember {
         assertThat(member.group.leads()).isTrue();
     }
 
+    /** Each heartbeat that only one member answers is a break of the other one's link. */
+    private boolean leadsAfterHandingOverInVain(NodeId... answeringInTurn) {
+        leadWithALease();
+        member.group.propose(new byte[1]);
+        member.group.flush(now);
+        member.group.handOver(now);
+        for (long end = now + 2 * TIMING.leaseNanos(); now < end && member.group.leads(); ) {
+            for (NodeId node : answeringInTurn) {
+                renewedBy(node, 1);
+            }
+            member.group.onTick(now, true);
+        }
+        return member.group.leads();
+    }
+
+    /** Its questions may all fall into the cuts, and no write is taken meanwhile. */
+    @Test
+    void aHandOverBehindFlickeringLinksWaitsOnlyALeaseForItsWrites() {
+        assertThat(leadsAfterHandingOverInVain(B, C)).isFalse();
+    }
+
+    /** A slow disk is no reason for writes with an unknown outcome. */
+    @Test
+    void aHandOverBehindSteadyLinksWaitsLongerForItsWrites() {
+        assertThat(leadsAfterHandingOverInVain(B)).isTrue();
+    }
+
     @Test
     void aLeaderThatGetsOnMayAlwaysHaveSomethingUnderWay() {
         Ballot ballot = leadWithALease();
