@@ -22,8 +22,8 @@ import java.util.SequencedSet;
  * passes on a leadership that is handed to it.
  *
  * <p>Before a stop each leader takes no more writes, resigns once those under way are committed,
- * and then follows the new leader. So no write has an unknown outcome, and a router that calls
- * meanwhile is redirected.
+ * and then follows the new leader. So no write has an unknown outcome unless links flicker, and a
+ * router that calls meanwhile is redirected.
  */
 public final class HandOver {
     /** The most groups handed over at a time. More would wait for each other without a leader. */
