@@ -33,6 +33,10 @@ final class LinkTap implements SimulatedLink.Tap {
 
     private boolean expectsFindings;
     private Optional<PlacementKey> lost = Optional.empty();
+    private Optional<String> reconciled = Optional.empty();
+
+    /** A third region has each of these before the one that reconciles, and may report that. */
+    private long reconciledWrites;
 
     LinkTap(Violations violations, VersionChecker checker, PlantedBug bug) {
         this.violations = violations;
@@ -50,6 +54,11 @@ final class LinkTap implements SimulatedLink.Tap {
         lost = key;
     }
 
+    /** The writes of this removed region are being applied; empty ends that. */
+    void reconciling(Optional<String> region) {
+        reconciled = region;
+    }
+
     /** The region's table has been deleted. */
     void forget(Region region) {
         regions.values().removeIf(region::equals);
@@ -59,6 +68,13 @@ final class LinkTap implements SimulatedLink.Tap {
     public PeerCall<?> arriving(Region region, PeerCall<?> call) {
         if (!(call instanceof PeerCall.ApplyWrites writes)) {
             return call;
+        }
+        Region sender = regions.get(writes.target().fromReplicaId());
+        if (sender != null && reconciled.filter(it -> !it.equals(sender.name)).isPresent()) {
+            reconciledWrites +=
+                    writes.items().stream()
+                            .filter(it -> reconciled.equals(Optional.of(it.version().region())))
+                            .count();
         }
         return new PeerCall.ApplyWrites(
                 writes.target(),
@@ -132,7 +148,9 @@ final class LinkTap implements SimulatedLink.Tap {
         regions.put(call.target().toReplicaId(), region);
         for (ReplicaProgress.ToPeer progress : described.progress().peers()) {
             Region peer = regions.get(progress.replicaId());
-            if (progress.findings() > 0 && !expectsFindings && !checker.hasUndercutKeys()) {
+            if (progress.findings() > reconciledWrites
+                    && !expectsFindings
+                    && !checker.hasUndercutKeys()) {
                 violations.add(
                         Property.FINDINGS,
                         region.name + " has found a difference, and none was planted");

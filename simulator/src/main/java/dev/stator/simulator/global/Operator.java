@@ -190,6 +190,7 @@ final class Operator {
                         .toList();
         Region asked = remover;
         Optional<String> next = Optional.empty();
+        tap.reconciling(Optional.of(removed.name));
         do {
             var call =
                     new RegionCall.ReconcileRegion(
@@ -214,6 +215,7 @@ final class Operator {
             }
             next = page.next();
         } while (next.isPresent());
+        tap.reconciling(Optional.empty());
         // The region goes on writing, and may have replaced a row by one that changes nothing here.
         List<ReplicaLog.Row> unchanged =
                 rows.stream()
