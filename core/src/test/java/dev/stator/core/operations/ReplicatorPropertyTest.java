@@ -2,6 +2,7 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.operations.streams.DescribeStreamRequest;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaProgress;
 import dev.stator.core.wire.VersionedItem;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReplicatorPropertyTest extends ReplicatorFixture {
     private static final int STEPS = 1_200;
     private static final int BUSY_STEPS = 400;
+    private static final int LATE_LISTINGS = 6;
 
     private final ArrivalChecker arrivals = new ArrivalChecker(this);
 
@@ -146,6 +148,45 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         passUntil(
                 10,
                 () -> hosts.stream().allMatch(it -> !it.isAlive || it.replicator.heldBytes() == 0));
+    }
+
+    /**
+     * Shards end at different times, and the replicator finds all their children in one listing.
+     * The children's writes are held up, so the reported progress is what they have inherited.
+     */
+    @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
+    @MethodSource("seeds")
+    void progressPassesNoWriteOfShardsThatAreListedLate(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        observer = arrivals;
+        featureLevel = seed % 2 == 0 ? FeatureLevel.HIGHEST : FeatureLevel.GLOBAL_TABLES;
+        names.remove("c");
+        begin("a", "b");
+        ModelRegion region = region("a");
+        for (int listing = 0; listing < LATE_LISTINGS; listing++) {
+            fails = DescribeStreamRequest.class::isInstance;
+            isCut = call -> !call.writes().isEmpty();
+            for (int left = random.nextInt(2, 5); left > 0; left--) {
+                String key = "key" + random.nextInt(300);
+                region.stream.endShard(key(key), random.nextInt(4) == 0);
+                region.stream.list();
+                noteWritten(region, put("a", key));
+                passWithinBounds(random.nextInt(1, 4));
+            }
+            fails = _ -> false;
+            passWithinBounds(4);
+            heal();
+            passUntil(30, () -> arrivals.owedAmong(names).isEmpty());
+        }
+
+        assertConverged("a", "b");
+    }
+
+    private void passWithinBounds(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            pass(1);
+            checkBounds();
+        }
     }
 
     private void writeSome(ModelRegion region, int keys, Random random) {
