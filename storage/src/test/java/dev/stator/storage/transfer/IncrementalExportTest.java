@@ -29,10 +29,12 @@ import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
@@ -165,22 +167,48 @@ class IncrementalExportTest {
         }
     }
 
-    @Test
-    void eachChangeIsThereOnceWhicheverReadFails() throws IOException {
-        for (failingRead = 0; failingRead <= before.size() + after.size() + 2; failingRead++) {
-            reads = 0;
-            assertThat(export(ExportFilter.NONE, Optional.empty()))
-                    .as("read %d fails", failingRead)
-                    .containsExactlyElementsOf(changes.values());
+    /** Exports from the start and from each checkpoint, and lets each read fail in turn. */
+    private void checkEveryInterruption(
+            ExportFilter filter, SortedMap<PlacementKey, ExportRecord> wanted) throws IOException {
+        checkEveryFailure(filter, Optional.empty(), wanted.values());
+        for (PlacementKey key : changes.keySet()) {
+            checkEveryFailure(filter, Optional.of(key), wanted.tailMap(key.next()).values());
         }
     }
 
+    private void checkEveryFailure(
+            ExportFilter filter, Optional<PlacementKey> checkpoint, Collection<ExportRecord> wanted)
+            throws IOException {
+        failingRead = 0;
+        do {
+            failingRead++;
+            reads = 0;
+            assertThat(export(filter, checkpoint))
+                    .as("%s after %s, if read %d fails", filter.values(), checkpoint, failingRead)
+                    .containsExactlyElementsOf(wanted);
+        } while (reads >= failingRead);
+    }
+
     @Test
-    void theNextWorkerGoesOnWithTheKeyAfterTheCheckpoint() throws IOException {
-        List<ExportRecord> left = new ArrayList<>(changes.values());
-        for (PlacementKey key : changes.keySet()) {
-            left.removeFirst();
-            assertThat(export(ExportFilter.NONE, Optional.of(key))).isEqualTo(left);
+    void eachChangeAfterTheCheckpointIsThereOnceWhicheverReadFails() throws IOException {
+        checkEveryInterruption(ExportFilter.NONE, changes);
+    }
+
+    @Test
+    void aKeyConditionHoldsAfterEachCheckpointWhicheverReadFails() throws IOException {
+        for (var change : changes.entrySet()) {
+            Item keys = ((ExportRecord.Changed) change.getValue()).keys();
+            SequencedMap<String, AttributeValue> values =
+                    new TreeMap<>(Map.of(":pk", Objects.requireNonNull(keys.get("pk"))));
+            ExportFilter filter =
+                    new ExportFilter(
+                            Optional.of("pk = :pk"),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(values));
+
+            checkEveryInterruption(filter, new TreeMap<>(Map.ofEntries(change)));
         }
     }
 
