@@ -119,13 +119,14 @@ class SimulationTest {
                         few.withFaults(List.of(Fault.CRASH))),
                 arguments(
                         "a replica answers eventual reads before it has caught up",
-                        6,
-                        few.withFaultSeconds(40)
-                                .withFaults(List.of(Fault.CRASH, Fault.PARTITION, Fault.SIEVE))),
+                        9,
+                        few.withFaultSeconds(40).withFaults(List.of(Fault.PARTITION))),
                 arguments(
                         "MemDS is told of one table as if it were all",
-                        2,
-                        few.withFaults(List.of(Fault.CRASH, Fault.HUNT, Fault.STORM))),
+                        1817,
+                        SHORT.withClients(6)
+                                .withFaultSeconds(12)
+                                .withFaults(List.of(Fault.HUNT, Fault.STORM))),
                 arguments(
                         "a log replica gets no items while its leader's clock is negative",
                         6,
