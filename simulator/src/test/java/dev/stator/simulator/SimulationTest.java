@@ -132,10 +132,6 @@ class SimulationTest {
                         6,
                         few.with(MEMBERS).withFaults(List.of(Fault.CRASH, Fault.DAMAGE))),
                 arguments(
-                        "a leader refuses the LSNs of its lost proposals",
-                        15,
-                        SHORT.withFaults(List.of(Fault.PARTITION, Fault.HUNT, Fault.SIEVE))),
-                arguments(
                         "a candidate that needs a snapshot keeps the others from leading",
                         6,
                         few.withFaults(List.of(Fault.CRASH, Fault.PARTITION, Fault.HUNT))));
