@@ -130,21 +130,19 @@ class SoakScriptTest {
                                 .toArray())
                 .isEqualTo(seedsOf("1..640").toArray());
         assertThat(soak(0, "status"))
-                .contains(
-                        "27 of 27 parts have passed at " + shell("git rev-parse --short=12 HEAD"));
+                .contains("6 of 6 parts have passed at " + shell("git rev-parse --short=12 HEAD"));
     }
 
     @Test
     void aPairOfFeaturesThatMeetsInNoPartFails() throws Exception {
-        assertThat(soak(1, "pairs")).contains("cannot be counted before the seeds 1..20");
-        for (int first = 1; first <= 320; first += 20) {
-            let(first + ".." + (first + 19), first == 41 ? "unmet=a+c" : "unmet='a+b a+c'");
-        }
+        assertThat(soak(1, "pairs")).contains("cannot be counted before the seeds 1..160");
+        let("1..160", "unmet='a+b a+c'");
+        let("161..320", "unmet=a+c");
         assertThat(soak(1, "simulator"))
                 .contains("never met under faults: a+c\n", "failed: pairs\n");
-        let("41..60", "echo \"$*\"");
-        let("321..360", "echo \"$*\"");
-        assertThat(soak(0, "41..60 recovery:321..360 pairs --again"))
+        let("161..320", "echo \"$*\"");
+        let("321..640", "echo \"$*\"");
+        assertThat(soak(0, "161..320 recovery:321..640 pairs --again"))
                 .containsOnlyOnce("--with recovery");
     }
 
@@ -159,7 +157,7 @@ class SoakScriptTest {
         let("ATest", script);
         assertThat(soak(1, "tests")).contains("failed: ATest\n");
         assertThat(soak(1, "status"))
-                .contains("failed   ATest", "passed   BTest", "not run  1..20");
+                .contains("failed   ATest", "passed   BTest", "not run  1..160");
         let("ATest", "");
         soak(0, "tests");
         assertThat(calls()).containsExactly("package", "ATest", "BTest", "ATest");
@@ -168,22 +166,22 @@ class SoakScriptTest {
 
     @Test
     void aFailureReplacesAPass() throws Exception {
-        soak(0, "1..20");
-        let("1..20", "exit 1");
-        soak(1, "1..20 --again");
-        assertThat(soak(1, "status 1..20")).contains("failed   1..20");
+        soak(0, "1..160");
+        let("1..160", "exit 1");
+        soak(1, "1..160 --again");
+        assertThat(soak(1, "status 1..160")).contains("failed   1..160");
     }
 
     @Test
     void aKilledRunGoesOnWithThePartThatItHadBegun() throws Exception {
         let("ATest", WAITS);
-        Process first = start("1..20 tests");
+        Process first = start("1..160 tests");
         awaitGate();
         kill(first);
-        assertThat(soak(1, "status")).contains("passed   1..20", "not run  ATest");
+        assertThat(soak(1, "status")).contains("passed   1..160", "not run  ATest");
         let("ATest", "");
-        soak(0, "1..20 tests");
-        assertThat(calls()).containsExactly("package", "1..20", "ATest", "ATest", "BTest");
+        soak(0, "1..160 tests");
+        assertThat(calls()).containsExactly("package", "1..160", "ATest", "ATest", "BTest");
     }
 
     @Test
@@ -237,7 +235,7 @@ class SoakScriptTest {
         let("ATest", "echo >untracked");
         assertThat(soak(1, "tests")).contains("the checkout has changed");
         shell("rm untracked");
-        assertThat(soak(1, "status")).contains("0 of 27");
+        assertThat(soak(1, "status")).contains("0 of 6");
     }
 
     @Test
@@ -246,7 +244,7 @@ class SoakScriptTest {
         assertThat(soak(0, "tests --test ATest -Dstator.items=1")).contains("-Dstator.items=1");
         soak(0, "simulator --seeds 1..19");
         assertThat(calls()).containsExactly("package", "ATest", "1..19");
-        assertThat(soak(1, "status")).contains("0 of 27");
+        assertThat(soak(1, "status")).contains("0 of 6");
     }
 
     @Test
