@@ -1,5 +1,6 @@
 package dev.stator.simulator.global;
 
+import dev.stator.core.wire.KeyVersion;
 import dev.stator.core.wire.PeerAnswer;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.core.wire.ReplicaProgress;
@@ -11,8 +12,10 @@ import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks what regions say of their progress: that writes have arrived, and that they have found no
@@ -33,10 +36,14 @@ final class LinkTap implements SimulatedLink.Tap {
 
     private boolean expectsFindings;
     private Optional<PlacementKey> lost = Optional.empty();
-    private Optional<String> reconciled = Optional.empty();
+    private Optional<Reconciling> reconciling = Optional.empty();
 
     /** A third region has each of these before the one that reconciles, and may report that. */
-    private long reconciledWrites;
+    private final Set<ReconciledWrite> reconciled = new HashSet<>();
+
+    record Reconciling(Region asked, Region removed) {}
+
+    private record ReconciledWrite(String fromReplicaId, String toReplicaId, KeyVersion write) {}
 
     LinkTap(Violations violations, VersionChecker checker, PlantedBug bug) {
         this.violations = violations;
@@ -54,9 +61,28 @@ final class LinkTap implements SimulatedLink.Tap {
         lost = key;
     }
 
-    /** The writes of this removed region are being applied; empty ends that. */
-    void reconciling(Optional<String> region) {
-        reconciled = region;
+    /** The writes of a removed region are being applied; empty ends that. */
+    void reconciling(Optional<Reconciling> between) {
+        reconciling = between;
+    }
+
+    private void noteReconciled(Reconciling between, PeerCall.ApplyWrites writes) {
+        PeerCall.Target target = writes.target();
+        for (VersionedItem write : writes.items()) {
+            if (between.asked().equals(regions.get(target.fromReplicaId()))
+                    && write.version().region().equals(between.removed().name)) {
+                reconciled.add(
+                        new ReconciledWrite(
+                                target.fromReplicaId(), target.toReplicaId(), write.keyVersion()));
+            }
+        }
+    }
+
+    private long reconciledWrites(String fromReplicaId, String toReplicaId) {
+        return reconciled.stream()
+                .filter(it -> it.fromReplicaId().equals(fromReplicaId))
+                .filter(it -> it.toReplicaId().equals(toReplicaId))
+                .count();
     }
 
     /** The region's table has been deleted. */
@@ -69,13 +95,7 @@ final class LinkTap implements SimulatedLink.Tap {
         if (!(call instanceof PeerCall.ApplyWrites writes)) {
             return call;
         }
-        Region sender = regions.get(writes.target().fromReplicaId());
-        if (sender != null && reconciled.filter(it -> !it.equals(sender.name)).isPresent()) {
-            reconciledWrites +=
-                    writes.items().stream()
-                            .filter(it -> reconciled.equals(Optional.of(it.version().region())))
-                            .count();
-        }
+        reconciling.ifPresent(between -> noteReconciled(between, writes));
         return new PeerCall.ApplyWrites(
                 writes.target(),
                 bug == PlantedBug.PASS_THE_FENCE ? FAR_ROUND : writes.round(),
@@ -148,7 +168,8 @@ final class LinkTap implements SimulatedLink.Tap {
         regions.put(call.target().toReplicaId(), region);
         for (ReplicaProgress.ToPeer progress : described.progress().peers()) {
             Region peer = regions.get(progress.replicaId());
-            if (progress.findings() > reconciledWrites
+            if (progress.findings()
+                            > reconciledWrites(progress.replicaId(), call.target().toReplicaId())
                     && !expectsFindings
                     && !checker.hasUndercutKeys()) {
                 violations.add(

@@ -190,7 +190,7 @@ final class Operator {
                         .toList();
         Region asked = remover;
         Optional<String> next = Optional.empty();
-        tap.reconciling(Optional.of(removed.name));
+        tap.reconciling(Optional.of(new LinkTap.Reconciling(asked, removed)));
         do {
             var call =
                     new RegionCall.ReconcileRegion(
