@@ -277,6 +277,9 @@ public final class Main implements Callable<Integer> {
         if (seed != null && seeds != null) {
             throw wrong("--seed and --seeds exclude each other.");
         }
+        if (everyEvent && seeds == null && minutes == null) {
+            throw wrong("--every-event needs --seeds or --minutes.");
+        }
         if (incident != null && !IncidentNames.all().contains(incident)) {
             throw wrong("--incident knows no '" + incident + "'.");
         }

@@ -88,6 +88,7 @@ class MainTest {
                 "--nodes 6 --partitions 1 --upgrade-from 9 | A cluster of --nodes can have only",
                 "--nodes 50 | --nodes and --partitions go together.",
                 "--nodes 5 --partitions 100 | --nodes must be from 6 to 100, not 5.",
+                "--every-event | --every-event needs --seeds or --minutes.",
                 "--nodes 101 --partitions 100 | --nodes must be from 6 to 100, not 101.",
                 "--nodes 6 --partitions 0 | --partitions must be from 1 to 20000, not 0.",
                 "--nodes 6 --partitions 20001 | --partitions must be from 1 to 20000, not 20001.",
