@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -137,6 +138,43 @@ class GrayFailureTest extends CalmCluster {
         assertThat(after.values()).map(Ballot::owner).doesNotContain(sick.id());
         assertThat(leaders()).isEqualTo(after);
         assertThat(failures).isEmpty();
+    }
+
+    /** Everything arrives, but late. */
+    @ParameterizedTest
+    @CsvSource({"1, 3000, 3000", "1, 0, 7000", "1, 7000, 0", "2, 3000, 3000", "2, 0, 7000"})
+    void twoNodesServeWhileLinksOfTheThirdAreSlow(int links, int inMillis, int outMillis) {
+        createTable(4);
+        for (SimulatedNode sick : cluster.nodes()) {
+            for (SimulatedNode other : others(sick).subList(0, links)) {
+                cluster.network().delay(other.id(), sick.id(), inMillis * MILLIS);
+                cluster.network().delay(sick.id(), other.id(), outMillis * MILLIS);
+            }
+            simulation.runFor(NOTICE_NANOS);
+
+            writeFor(20 * SECOND, others(sick));
+
+            assertThat(failures).as("beside %s", sick.name()).isEmpty();
+            cluster.network().heal();
+            simulation.runFor(RETURN_NANOS);
+        }
+    }
+
+    /** No answer is ever overdue. */
+    @Test
+    void requestsLeaveALinkThatSlowsDownByAndBy() {
+        createTable(4);
+        SortedMap<GroupId, Ballot> leaders = leaders();
+        List<SimulatedNode> nodes = cluster.nodes();
+        for (long delay = 0; delay < 8 * SECOND; delay += 25 * MILLIS) {
+            cluster.network().delay(nodes.get(0).id(), nodes.get(1).id(), delay);
+            int item = (int) (delay / MILLIS % ITEMS);
+            nodes.forEach(router -> write(router, item));
+            simulation.runFor(WRITE_EVERY_NANOS);
+        }
+
+        assertThat(failures).isEmpty();
+        assertThat(leaders()).isEqualTo(leaders);
     }
 
     private void stallInTurn(SimulatedNode sick, long turnNanos, int rounds) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * DIRECT       the direct link works
- * RELAYED      a relay works, and the direct link does not, or flickers
+ * RELAYED      a relay works, and the direct link does not, flickers or is slow
  * UNREACHABLE  neither works, as at first
  * </pre>
  *
@@ -25,6 +25,9 @@ final class PeerPath {
     /** The first probe has had the time of the longest round trip between two zones. */
     static final int FAILED_TICKS = 6;
 
+    /** A round trip of a lease. A request needs several, and has five seconds. */
+    static final int SLOW_TICKS = 10;
+
     /** After somewhat more than a lease, nobody waits for answers over a failed path any more. */
     static final int LOST_TICKS = 12;
 
@@ -37,6 +40,9 @@ final class PeerPath {
     private static final class Way {
         private final @Nullable NodeId relay;
         private long answeredTick;
+
+        /** From a late answer to a probe until one that is in time. */
+        private boolean isSlow;
 
         Way(@Nullable NodeId relay, long tick) {
             this.relay = relay;
@@ -60,7 +66,7 @@ final class PeerPath {
     /** The first tick since which nothing was sent over the failed way. */
     private long leftTick;
 
-    /** The last tick at which the direct link's answer was overdue. */
+    /** The last tick at which the direct link's answer was overdue, or the link was slow. */
     private long overdueTick;
 
     /** Whether this node has refused the run that has greeted it last. */
@@ -69,19 +75,39 @@ final class PeerPath {
     /** Whether a relay has answered while the direct link's answer is overdue. */
     private boolean isBroken;
 
+    /** Whether the node has refused a lease since the last probe, as it does over a slow link. */
+    private boolean needsProbe;
+
     private long healedTick = -STEADY_TICKS;
     private long relayedUntilTick;
     private long nextProbeTick;
     private int relaysTried;
 
+    void heartbeatAnswered(boolean renewsLease, long tick) {
+        needsProbe |= !renewsLease;
+        answeredDirectly(tick);
+    }
+
     /**
      * @param relay null if the answer came directly
+     * @param sentTick may be of an earlier run of this process
      */
-    void answered(@Nullable NodeId relay, long tick) {
+    void probeAnswered(@Nullable NodeId relay, long sentTick, long tick) {
+        boolean isInTime = sentTick <= tick && sentTick > tick - SLOW_TICKS;
         if (relay == null) {
+            direct.isSlow = !isInTime;
             answeredDirectly(tick);
             return;
         }
+        answered(relay, tick);
+        if (relayed != null && relay.equals(relayed.relay)) {
+            relayed.isSlow = !isInTime;
+        } else if (isInTime && !hasFastRelay(tick)) {
+            relayed = new Way(relay, tick);
+        }
+    }
+
+    void answered(NodeId relay, long tick) {
         isBroken |= isOverdue(tick);
         if (relayed != null && relay.equals(relayed.relay)) {
             relayed.answeredTick = tick;
@@ -119,7 +145,9 @@ final class PeerPath {
 
     private void answeredDirectly(long tick) {
         direct.answeredTick = tick;
-        relaysTried = 0;
+        if (!direct.isSlow) {
+            relaysTried = 0;
+        }
         if (isBroken) {
             isBroken = false;
             relayedUntilTick = tick - healedTick < STEADY_TICKS ? tick + STEADY_TICKS : 0;
@@ -130,19 +158,25 @@ final class PeerPath {
     /** Chooses the path by the answers so far, and returns whether it is another one. */
     boolean choose(long tick) {
         Way before = chosen;
-        if (isOverdue(tick)) {
+        // After so long a silence, the answers to heartbeats may be as old.
+        direct.isSlow |= tick - direct.answeredTick >= SLOW_TICKS;
+        if (isOverdue(tick) || direct.isSlow) {
             overdueTick = tick;
         }
-        if (workingRelay(tick) != null && (!direct.works(tick) || tick < relayedUntilTick)) {
-            chosen = relayed;
+        if (direct.works(tick)) {
+            chosen = isAvoided(tick) && hasFastRelay(tick) ? relayed : direct;
         } else {
-            chosen = direct.works(tick) ? direct : null;
+            chosen = workingRelay(tick) != null ? relayed : null;
         }
         if (before != null && !before.works(tick)) {
             failed = before;
             leftTick = Math.max(leftTick, tick);
         }
         return chosen != before;
+    }
+
+    private boolean isAvoided(long tick) {
+        return direct.isSlow || tick < relayedUntilTick;
     }
 
     /** Returns true once for each failed path over which no more answers are to be expected. */
@@ -161,8 +195,9 @@ final class PeerPath {
 
     /** Returns whether to send probes now. A link whose heartbeats are answered needs none. */
     boolean probes(long tick) {
-        boolean isDue = tick >= nextProbeTick && (isOverdue(tick) || tick < relayedUntilTick);
+        boolean isDue = tick >= nextProbeTick && (isOverdue(tick) || isAvoided(tick) || needsProbe);
         if (isDue) {
+            needsProbe = false;
             nextProbeTick = tick + PROBE_EVERY_TICKS;
         }
         return isDue;
@@ -172,7 +207,11 @@ final class PeerPath {
         return relayed != null && relayed.works(tick) ? relayed.relay : null;
     }
 
-    /** Returns how many relays were tried since the direct link answered, and counts another. */
+    boolean hasFastRelay(long tick) {
+        return relayed != null && relayed.works(tick) && !relayed.isSlow;
+    }
+
+    /** Returns how many relays were tried since the direct link was well, and counts another. */
     int tryRelay() {
         return relaysTried++;
     }

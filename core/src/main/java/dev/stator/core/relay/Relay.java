@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The answers to the shards' heartbeats show that a link works in both directions. When they
  * stay out, the process probes the node directly and through one other node after the other. The
  * first one that brings an answer is the relay. The node at the other end misses its answers too,
- * and finds its own relay.
+ * and finds its own relay. The probes also show if the direct link is too slow.
  *
  * <p>A message is sent once, over one path, and passes one relay at most. So it can be lost or
  * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct, and
@@ -115,15 +115,15 @@ public final class Relay {
     public @Nullable Envelope receive(Envelope envelope) {
         NodeId from = envelope.from().node();
         if (!(envelope.message() instanceof RelayMessage message)) {
-            answered(from, null);
+            heartbeatAnswered(from, envelope.message());
             return envelope;
         }
         if (level < FeatureLevel.RELAYS) {
             return null; // No time is counted yet, so every link would seem to be in doubt.
         }
         switch (message) {
-            case RelayMessage.Probe() -> answerProbe(from, null);
-            case RelayMessage.ProbeAnswer() -> answered(from, null);
+            case RelayMessage.Probe probe -> answerProbe(from, null, probe);
+            case RelayMessage.ProbeAnswer answer -> probeAnswered(from, null, answer);
             case RelayMessage.RelayTo(NodeId receiver, var content) ->
                     passOn(from, receiver, content);
             case RelayMessage.NotRelayed(var content) ->
@@ -184,35 +184,50 @@ public final class Relay {
         if (path == null) {
             return null;
         }
-        if (envelope.message() instanceof RelayMessage.Probe) {
+        if (envelope.message() instanceof RelayMessage.Probe probe) {
             if (path.answersRelayedProbes(tick)) {
-                answerProbe(sender, relay);
+                answerProbe(sender, relay, probe);
             }
-        } else if (envelope.message() instanceof RelayMessage.ProbeAnswer) {
-            answered(sender, relay);
+        } else if (envelope.message() instanceof RelayMessage.ProbeAnswer answer) {
+            probeAnswered(sender, relay, answer);
         } else {
             path.peerRelays(tick);
-            answered(sender, relay); // The sender has tried this relay in both directions.
+            path.answered(relay, tick); // The sender has tried this relay in both directions.
+            choose(path);
             return envelope;
         }
         return null;
     }
 
-    private void answerProbe(NodeId node, @Nullable NodeId relay) {
-        sendOver(relay, node, new RelayMessage.ProbeAnswer());
+    private void answerProbe(NodeId node, @Nullable NodeId relay, RelayMessage.Probe probe) {
+        sendOver(relay, node, new RelayMessage.ProbeAnswer(probe.tick()));
     }
 
     private void sendOver(@Nullable NodeId relay, NodeId node, RelayMessage message) {
         send.accept(Paths.through(relay, Paths.between(self, node, message)));
     }
 
-    private void answered(NodeId node, @Nullable NodeId relay) {
+    private void heartbeatAnswered(NodeId node, Message message) {
+        PeerPath path = peers.get(node);
+        if (path != null
+                && message instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer answer)) {
+            path.heartbeatAnswered(answer.renews(), tick);
+            choose(path);
+        }
+    }
+
+    private void probeAnswered(
+            NodeId node, @Nullable NodeId relay, RelayMessage.ProbeAnswer answer) {
         PeerPath path = peers.get(node);
         if (path != null) {
-            path.answered(relay, tick);
-            if (path.choose(tick)) {
-                publish();
-            }
+            path.probeAnswered(relay, answer.tick(), tick);
+            choose(path);
+        }
+    }
+
+    private void choose(PeerPath path) {
+        if (path.choose(tick)) {
+            publish();
         }
     }
 
@@ -241,16 +256,16 @@ public final class Relay {
     }
 
     private void probe(NodeId node, PeerPath path) {
-        sendOver(null, node, new RelayMessage.Probe());
+        sendOver(null, node, new RelayMessage.Probe(tick));
         NodeId relay = path.workingRelay(tick);
-        if (relay == null) {
-            List<NodeId> candidates = relaysTo(node);
-            if (candidates.isEmpty()) {
-                return;
-            }
-            relay = candidates.get(Math.floorMod(path.tryRelay(), candidates.size()));
+        if (relay != null) {
+            sendOver(relay, node, new RelayMessage.Probe(tick));
         }
-        sendOver(relay, node, new RelayMessage.Probe());
+        List<NodeId> candidates = path.hasFastRelay(tick) ? List.of() : relaysTo(node);
+        if (!candidates.isEmpty()) {
+            NodeId next = candidates.get(Math.floorMod(path.tryRelay(), candidates.size()));
+            sendOver(next, node, new RelayMessage.Probe(tick));
+        }
     }
 
     /**

@@ -12,12 +12,12 @@ import dev.stator.replication.NodeId;
 @To({})
 public sealed interface RelayMessage extends Message {
 
-    /** Asks for an answer over the path by which it came. */
+    /** Asks for an answer over the path by which it came. The answer repeats the sender's tick. */
     @Tag(value = 1, since = FeatureLevel.RELAYS)
-    record Probe() implements RelayMessage {}
+    record Probe(long tick) implements RelayMessage {}
 
     @Tag(value = 2, since = FeatureLevel.RELAYS)
-    record ProbeAnswer() implements RelayMessage {}
+    record ProbeAnswer(long tick) implements RelayMessage {}
 
     /** From the sender of an envelope to the relay. */
     @Tag(value = 3, since = FeatureLevel.RELAYS)

@@ -192,9 +192,9 @@ class RelayTest {
     @Test
     void aSenderWhoseLinkWorksIsNotTakenFromARelay() {
         cutFor(20, A, C);
-        cut.clear();
+        heal();
         run(PeerPath.STEADY_TICKS + 2);
-        Envelope probe = Paths.between(A, C, new RelayMessage.Probe());
+        Envelope probe = Paths.between(A, C, new RelayMessage.Probe(0));
 
         assertThat(at(C).receive(relayedFrom(A, probe))).isNull();
         assertThat(underWay).as("answers to the probe").isEmpty();

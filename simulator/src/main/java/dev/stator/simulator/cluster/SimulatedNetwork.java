@@ -82,6 +82,7 @@ public final class SimulatedNetwork {
     private final Set<Sieve> sieves = new LinkedHashSet<>();
     private final Map<Link, Traffic> traffic = new HashMap<>();
     private final Map<Link, List<Runnable>> stalls = new HashMap<>();
+    private final Map<Link, Long> delaysNanos = new HashMap<>();
     private final long leaseNanos;
     private NetworkConditions conditions;
     private long sent;
@@ -189,6 +190,11 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** All messages in one direction take so much longer from now on. */
+    public void delay(NodeId from, NodeId to, long nanos) {
+        delaysNanos.put(new Link(from, to), nanos);
+    }
+
     /** Messages are carried as usual again, but for what is cut. */
     public void calm() {
         conditions = usual.network();
@@ -198,6 +204,7 @@ public final class SimulatedNetwork {
     public void heal() {
         cuts.clear();
         sieves.clear();
+        delaysNanos.clear();
         calm();
     }
 
@@ -232,8 +239,8 @@ public final class SimulatedNetwork {
             lose();
             return;
         }
-        long lateNanos = 0;
         Link link = new Link(from, to);
+        long lateNanos = delaysNanos.getOrDefault(link, 0L);
         List<Runnable> held = stalls.get(link);
         if (held != null) {
             RunHistory sender = runOf(from);
