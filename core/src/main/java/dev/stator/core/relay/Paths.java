@@ -41,14 +41,17 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
         return hasRelays() && relays.containsKey(node);
     }
 
+    public boolean isUnreachable(NodeId node) {
+        return !unreachable.isEmpty() && unreachable.contains(node);
+    }
+
     /**
      * Returns whether a router is to be told at once that its message did not leave. It can then
      * ask another node, which it cannot after a write has got no answer.
      */
     public boolean refuses(Envelope envelope) {
-        return !unreachable.isEmpty()
+        return isUnreachable(envelope.to().node())
                 && envelope.from().role() == Address.Role.ROUTER
-                && unreachable.contains(envelope.to().node())
                 && mayBeRelayed(envelope);
     }
 

@@ -77,11 +77,14 @@ final class RelayingTransport implements Transport {
 
     /** Takes a message from another node, and returns what a role is to get, if anything. */
     @Nullable Envelope receive(Envelope envelope) {
-        // A process whose shards hang still answers probes, and must count as silent.
-        if (!(envelope.message() instanceof RelayMessage)) {
-            silentNodes.heard(envelope.from().node());
+        Envelope forRole = Relay.reads(envelope.message()) ? read(envelope) : envelope;
+        NodeId from = envelope.from().node();
+        // A process whose shards hang still answers probes, and one that receives nothing still
+        // sends heartbeats. Both must count as silent.
+        if (!(envelope.message() instanceof RelayMessage) && !paths.isUnreachable(from)) {
+            silentNodes.heard(from);
         }
-        return Relay.reads(envelope.message()) ? read(envelope) : envelope;
+        return forRole;
     }
 
     private synchronized @Nullable Envelope read(Envelope envelope) {

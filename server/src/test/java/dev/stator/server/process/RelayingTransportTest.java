@@ -26,12 +26,13 @@ class RelayingTransportTest {
 
     private final List<Envelope> sent = new ArrayList<>();
     private final List<Envelope> undelivered = new ArrayList<>();
+    private final SilentNodes silentNodes = new SilentNodes(_ -> {}, () -> {});
     private final RelayingTransport transport =
             new RelayingTransport(
                     A,
                     this::sendDirectly,
                     () -> FeatureLevel.RELAYS,
-                    new SilentNodes(_ -> {}, () -> {}),
+                    silentNodes,
                     new Relay.Callers(undelivered::add, (_, _) -> {}));
 
     RelayingTransportTest() {
@@ -80,6 +81,16 @@ class RelayingTransportTest {
         transport.receive(between(C, A, new RelayMessage.NotRelayed(encoded(call(A, B)))));
 
         assertThat(undelivered).containsExactly(call(A, B));
+    }
+
+    @Test
+    void aNodeThatSendsAndNeverAnswersIsNotHeard() {
+        transport.receive(call(C, A));
+        assertThat(silentNodes.hears(C)).isFalse();
+
+        transport.receive(between(C, A, new RelayMessage.ProbeAnswer(1)));
+        transport.receive(call(C, A));
+        assertThat(silentNodes.hears(C)).isTrue();
     }
 
     @Test
