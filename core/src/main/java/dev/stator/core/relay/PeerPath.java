@@ -145,13 +145,13 @@ final class PeerPath {
 
     private void answeredDirectly(long tick) {
         direct.answeredTick = tick;
-        if (!direct.isSlow) {
-            relaysTried = 0;
-        }
         if (isBroken) {
             isBroken = false;
             relayedUntilTick = tick - healedTick < STEADY_TICKS ? tick + STEADY_TICKS : 0;
             healedTick = tick;
+        }
+        if (!isAvoided(tick)) {
+            relaysTried = 0;
         }
     }
 
