@@ -259,6 +259,9 @@ public final class FeatureLevel {
     /** Nodes probe each other, and send through a third node where their link is broken. */
     public static final int RELAYS = 11;
 
+    /** On a new disk, a first member of a partition has a tombstone until it has a log. */
+    public static final int REJOINING_MEMBERS = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

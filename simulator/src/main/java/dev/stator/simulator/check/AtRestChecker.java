@@ -186,9 +186,14 @@ public final class AtRestChecker {
             if (node.tombstones().stream().anyMatch(left -> !groups.containsKey(left.group()))) {
                 return Optional.of(node.name() + " remembers a group that is no more");
             }
+            boolean keepsCopy = false;
             for (Map.Entry<Long, StorePosition> position :
                     node.store().appliedPositions().entrySet()) {
                 GroupId group = new GroupId(position.getKey());
+                if (mayKeepCopy(node, group)) {
+                    keepsCopy = true;
+                    continue;
+                }
                 if (!groups.containsKey(group)) {
                     return Optional.of(
                             "the store of %s has a position of group %s, which is no more"
@@ -209,12 +214,19 @@ public final class AtRestChecker {
                                     .formatted(node.name(), state.records().bytes(), group));
                 }
             }
-            Optional<String> stray = strayRow(node);
+            Optional<String> stray = keepsCopy ? Optional.empty() : strayRow(node);
             if (stray.isPresent()) {
                 return stray;
             }
         }
         return Optional.empty();
+    }
+
+    /** The upgrade guide allows this to a new disk that was filled before the upgrade's end. */
+    private boolean mayKeepCopy(SimulatedNode node, GroupId group) {
+        ReplicaDescriptor present = groups.get(group);
+        return cluster.versions().gotNewDiskBelow(FeatureLevel.REJOINING_MEMBERS, node)
+                && (present == null || !isMember(node, present));
     }
 
     private Optional<String> strayRow(SimulatedNode node) {

@@ -568,6 +568,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     public void replaceDisk() {
         lost = false;
         entrance.replaceDisk();
+        cluster.versions().diskReplaced(this);
         if (cluster.entries().membership().hasChanged() && cluster.has(this)) {
             cluster.configureToJoin(this);
         }

@@ -31,6 +31,7 @@ public final class Versions {
     private final Map<String, NavigableMap<Long, Integer>> programs = new HashMap<>();
 
     private final Map<String, Integer> inForce = new HashMap<>();
+    private final Map<String, Integer> atNewDisk = new HashMap<>();
     private int released = FeatureLevel.HIGHEST;
 
     Versions(SimulatedCluster cluster) {
@@ -113,6 +114,16 @@ public final class Versions {
     /** Returns whether any node knows this level. A lost member keeps an upgrade from finishing. */
     public boolean hasRisenTo(int level) {
         return cluster.nodes().stream().anyMatch(node -> inForceAt(node) >= level);
+    }
+
+    void diskReplaced(SimulatedNode node) {
+        int ofShards = isUpgrade() ? inForceAt(node) : cluster.setup().usual().snapshotLevel();
+        atNewDisk.put(node.place().name(), ofShards);
+    }
+
+    /** Returns whether the node's present disk has replaced another one below this level. */
+    public boolean gotNewDiskBelow(int level, SimulatedNode node) {
+        return atNewDisk.getOrDefault(node.place().name(), level) < level;
     }
 
     void tell(SimulatedNode node, int level) {

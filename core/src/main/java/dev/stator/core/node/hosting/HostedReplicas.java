@@ -11,6 +11,7 @@ import dev.stator.core.node.snapshot.SnapshotReceiver;
 import dev.stator.core.node.split.KeyOwnership;
 import dev.stator.core.node.spool.Marks;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
@@ -205,6 +206,10 @@ public final class HostedReplicas {
             hostedAtStart.add(descriptor);
             return;
         }
+        if (rejoins(descriptor.group())) {
+            join(descriptor);
+            return;
+        }
         if (hosts(descriptor.group()) || !tombstones.mayBegin(descriptor.group())) {
             return;
         }
@@ -213,6 +218,19 @@ public final class HostedReplicas {
             replica.group().checkpoint();
             replica.group().begin(shard.nowNanos());
         }
+    }
+
+    /**
+     * Returns whether a first member joins its group, because it has lost its log. It gets rows
+     * before a log, so after a restart only the tombstone of a join names their owner.
+     */
+    private boolean rejoins(GroupId group) {
+        return logged.mayHaveLostLogOf(group)
+                && !group.equals(GroupId.SYSTEM) // Every start hosts it again.
+                && tombstones
+                        .find(group)
+                        .map(it -> it.left().equals(Optional.of(ReplicaRecord.Left.NOTHING)))
+                        .orElse(shard.port().featureLevel() >= FeatureLevel.REJOINING_MEMBERS);
     }
 
     /**

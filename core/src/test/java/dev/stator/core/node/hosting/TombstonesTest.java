@@ -9,6 +9,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.GroupRanges.Range;
 import dev.stator.core.wire.MembershipMessage;
@@ -280,6 +281,49 @@ class TombstonesTest extends ShardFixture {
         deliver(B, new SplitMessage.HostChild(replica(A, B, C), 4));
 
         assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+    }
+
+    private void hostOnNewDisk(int level) {
+        effects.featureLevel = level;
+        shard.logged().logsLostUpTo(GROUP);
+        shard.start(Map.of(), 0);
+        deliver(B, new Message.HostReplica(2, replica(A, B, C)));
+    }
+
+    /** Otherwise its rows stay for ever, if the group ends while the node restarts. */
+    @Test
+    void aFirstMemberWhoseLogWasLostNamesTheOwnerOfItsRows() {
+        hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);
+
+        assertThat(effects.logged).singleElement().isInstanceOf(ReplicaRecord.Dropped.class);
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+    }
+
+    /** An older version would never create that replica again. */
+    @Test
+    void aFirstMemberWritesNoTombstoneWhileARollbackIsPossible() {
+        hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS - 1);
+
+        assertThat(effects.logged).isEmpty();
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+    }
+
+    @Test
+    void aFirstMemberWhoseLogWasLostJoinsAgainAfterARestart() {
+        var nothing = Optional.of(ReplicaRecord.Left.NOTHING);
+        recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), nothing));
+        hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);
+
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+    }
+
+    @Test
+    void aFirstMemberThatHasLeftTheNewDiskStaysAway() {
+        var left = Optional.of(new ReplicaRecord.Left(new Ballot(3, B), 4));
+        recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), left));
+        hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);
+
+        assertThat(shard.status(0)).isEmpty();
     }
 
     @Test

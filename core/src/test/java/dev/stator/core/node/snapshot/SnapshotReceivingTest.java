@@ -495,6 +495,7 @@ class SnapshotReceivingTest extends ShardFixture {
     void aSnapshotThatMakesNoMemberLeavesAVoidPosition() {
         shard.logged().logsLostUpTo(GROUP);
         receive(0);
+        shard.onLogSynced(effects.records, 0);
 
         deliver(B, new SnapshotChunk(GROUP, 1, 0, LSN, STATE, List.of(), true));
         effects.flushes.removeLast().run();
