@@ -67,6 +67,7 @@ final class ArchiveControl {
     private long confirmedNanos;
     private NewBackups newBackups = NewBackups.NONE;
     private boolean hasNews;
+    private boolean knowsTables;
 
     /**
      * Whether the check of the present epoch has met an outage, so that it could record no loss.
@@ -200,7 +201,16 @@ final class ArchiveControl {
             confirmedMillis = 0;
         }
         epoch.claim().ifPresent(this::assign);
-        ask();
+        knowsTables |= port.archivesAll() || arePinsLoaded();
+        if (knowsTables) { // Nodes drop the entries of a table that their orders leave out.
+            ask();
+        }
+    }
+
+    /** A tenure reads backups and exports after the tables, and they keep theirs archived. */
+    private boolean arePinsLoaded() {
+        return context.records().backups().isLoaded()
+                && (context.records().transfers().isLoaded() || !context.host().hasBuckets());
     }
 
     /** A check that an earlier tenure has left held up is made again. */

@@ -37,6 +37,18 @@ class BackupAdminTest extends BackupFixture {
     }
 
     @Test
+    void everyOrderOfANewLeaderNamesATableThatOnlyItsBackupKeepsArchived() {
+        nodes.values().forEach(node -> node.archivesAll = false);
+        changeLeader();
+        var _ = complete(create());
+        nodes.values().forEach(node -> node.spooled.clear());
+
+        changeLeader();
+
+        assertThat(leader().spooled).isNotEmpty().allMatch(List.of(TableId.NONE, source)::equals);
+    }
+
+    @Test
     void aBackupGivesUpTheMomentOfAClockThatWasAhead() {
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
         Backup backup = create();

@@ -36,6 +36,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public boolean archivesAll = true;
     public List<GroupId> wantedBases = List.of();
     public List<GroupId> basesUnderWay = List.of();
+    public final List<List<TableId>> spooled = new ArrayList<>();
     public long demand;
     public ArchiveStatus.Manifest manifest = ArchiveStatus.Manifest.NONE;
     public List<TableId> demanded = List.of();
@@ -82,6 +83,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
 
     @Override
     public void obey(ArchiveOrders given) {
+        spooled.add(given.tables());
         demand = given.demand();
         demanded = given.demanded();
     }
