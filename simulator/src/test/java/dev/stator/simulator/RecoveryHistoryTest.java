@@ -81,7 +81,7 @@ class RecoveryHistoryTest {
 
     @Test
     void aTenureWhoseClocksWereAheadGivesTheOriginalNoMomentsOfItsCopy() {
-        passes(483, RunOptions.DEFAULT.with(Feature.RECOVERY));
+        passes(11, beginningWith(Incident.RUN_AHEAD).withStrikesMax(2));
     }
 
     @Test
