@@ -193,7 +193,7 @@ final class PeerPath {
         return tick - leftTick;
     }
 
-    /** Returns whether to send probes now. A link whose heartbeats are answered needs none. */
+    /** Returns whether to send probes now. A link that renews its leases in time needs none. */
     boolean probes(long tick) {
         boolean isDue = tick >= nextProbeTick && (isOverdue(tick) || isAvoided(tick) || needsProbe);
         if (isDue) {
