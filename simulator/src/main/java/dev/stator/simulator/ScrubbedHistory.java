@@ -1,6 +1,7 @@
 package dev.stator.simulator;
 
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
@@ -96,9 +97,12 @@ final class ScrubbedHistory {
         }
         WrongRow row = wrong;
         if (row != null) {
-            simulation.runUntil(() -> isHealed(row) || hasLeft(row), HEALING_NANOS_MAX);
+            simulation.runUntil(
+                    () -> isHealed(row) || hasLeft(row) || mayBeCopied(row), HEALING_NANOS_MAX);
             if (isHealed(row)) {
                 simulation.happened(RareEvent.SCRUB_HEALED);
+            } else if (mayBeCopied(row)) {
+                takeBack(row);
             } else if (!simulation.stopped() && !hasLeft(row)) {
                 violations.add(
                         Property.SCRUB,
@@ -149,21 +153,47 @@ final class ScrubbedHistory {
                     default -> new StoreWrite.Put(StoreRange.after(row.key()), other);
                 };
         byte[] right = valueOf(node, write.key());
-        StorePosition position = node.position(group.group()).orElseThrow();
-        node.store()
-                .write(
-                        List.of(
-                                new StoreBatch(
-                                        group.group().value(),
-                                        position.appliedLsn(),
-                                        position.state(),
-                                        List.of(write),
-                                        List.of())));
+        store(node, group.group(), write);
         if (!Arrays.equals(right, valueOf(node, write.key()))) {
             simulation.note(
                     "a row of group %s on %s becomes wrong".formatted(group.group(), node.name()));
             wrong = new WrongRow(group.group(), node, write.key(), right);
         }
+    }
+
+    private static void store(SimulatedNode node, GroupId group, StoreWrite write) {
+        StorePosition position = node.position(group).orElseThrow();
+        node.store()
+                .write(
+                        List.of(
+                                new StoreBatch(
+                                        group.value(),
+                                        position.appliedLsn(),
+                                        position.state(),
+                                        List.of(write),
+                                        List.of())));
+    }
+
+    /**
+     * Whether the wrong replica leads while another waits for its rows. No repair is promised then:
+     * "a snapshot copies a leader's wrong row to a second replica" (docs/adr/scrub.md).
+     */
+    private boolean mayBeCopied(WrongRow row) {
+        return row.node().replica(row.group()).filter(ReplicaStatus::leads).isPresent()
+                && cluster.nodes().stream()
+                        .flatMap(node -> node.replica(row.group()).stream())
+                        .anyMatch(replica -> !replica.whole());
+    }
+
+    private void takeBack(WrongRow row) {
+        simulation.note("the wrong row is taken back, since a snapshot could copy it");
+        byte[] right = row.right();
+        store(
+                row.node(),
+                row.group(),
+                right == null
+                        ? new StoreWrite.Delete(row.key())
+                        : new StoreWrite.Put(row.key(), right));
     }
 
     /** A drain may take the replica away first. The comparison of replicas shows a copied row. */
