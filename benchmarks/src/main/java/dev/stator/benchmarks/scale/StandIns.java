@@ -10,9 +10,9 @@ import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.FileReport;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
@@ -35,7 +35,9 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ReplicaReport;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.wire.ScrubState;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -206,11 +208,11 @@ final class StandIns implements AutoCloseable {
             group.leader.sender.tellAdmins(
                     new SplitMessage.FindingsTold(
                             List.of(
-                                    new SplitMessage.Finding(
+                                    new SplitFinding(
                                             group.id,
                                             0,
                                             0,
-                                            SplitMessage.Verdict.SPLIT_FOR_SIZE,
+                                            SplitVerdict.SPLIT_FOR_SIZE,
                                             Optional.of(middle)))));
             after(REPORT_MILLIS, () -> tellOversized(group));
         }
@@ -460,7 +462,7 @@ final class StandIns implements AutoCloseable {
                                                         group, 0, ScrubState.NONE, 0, false))
                                         .toList(),
                                 FileReport.NONE);
-                case AdminRequest.ToEachNode _ -> FeatureLevel.answerOfOlder(request);
+                case AdminRequest.ToEachNode _ -> Compatibility.answerOfOlder(request);
                 default -> new AdminResponse.NotLeader(adminLeader);
             };
         }

@@ -2,6 +2,7 @@ package dev.stator.conformance.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MessageCodec;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class ReleasedMessagesTest {
 
     private record Example(String text, byte[] bytes) {
         int level() {
-            return FeatureLevel.of(MessageCodec.decode(bytes).message());
+            return Compatibility.levelOf(MessageCodec.decode(bytes).message());
         }
     }
 

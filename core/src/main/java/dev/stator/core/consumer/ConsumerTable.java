@@ -53,6 +53,13 @@ public final class ConsumerTable {
     private final RequestPort port;
 
     public record ItemKey(String partition, String sort) {
+        public static final String PROCESS = "process/";
+
+        /** Returns the key of the item that exists while the leases of a process are valid. */
+        public static ItemKey ofProcess(String partition, String id) {
+            return new ItemKey(partition, PROCESS + id);
+        }
+
         public static ItemKey of(Item item) {
             return new ItemKey(text(item, PARTITION), text(item, SORT));
         }

@@ -54,7 +54,6 @@ public final class Leases {
     private static final int WRITES_PER_ROUND_MAX = 256;
     private static final String PARTITION = "leases";
     private static final String FUNCTION = "function/";
-    private static final String PROCESS = "process/";
 
     private record Lease(String holder, String token, boolean knowsFunction) {}
 
@@ -101,11 +100,7 @@ public final class Leases {
     }
 
     public static ItemKey keyOfProcess(String id) {
-        return keyOfProcess(PARTITION, id);
-    }
-
-    public static ItemKey keyOfProcess(String partition, String id) {
-        return new ItemKey(partition, PROCESS + id);
+        return ItemKey.ofProcess(PARTITION, id);
     }
 
     public boolean holds(String function) {
@@ -183,7 +178,7 @@ public final class Leases {
         long sentNanos = port.nowNanos();
         table.write(
                 new Write(
-                        keyOfProcess(partition, next),
+                        ItemKey.ofProcess(partition, next),
                         "SET #beat = :beat",
                         id.isEmpty() ? "attribute_not_exists(#beat)" : "#beat <= :beat",
                         Map.of(":beat", value(++count))),
@@ -235,7 +230,7 @@ public final class Leases {
                 Lease lease = new Lease(text(item, "holder"), text(item, "token"), knows);
                 leases.put(key.substring(FUNCTION.length()), lease);
             } else {
-                String process = key.substring(PROCESS.length());
+                String process = key.substring(ItemKey.PROCESS.length());
                 Sighting now = new Sighting(number(item, "beat"), port.nowNanos());
                 Sighting before = processes.getOrDefault(process, now);
                 seen.put(process, before.beat() == now.beat() ? before : now);
@@ -250,7 +245,7 @@ public final class Leases {
         claim(wanted, done);
         release(wanted, done);
         if (wanted.isEmpty()) {
-            write(Write.delete(keyOfProcess(partition, id), "", Map.of()), () -> {}, done);
+            write(Write.delete(ItemKey.ofProcess(partition, id), "", Map.of()), () -> {}, done);
             abandonId();
         }
         written(done);
@@ -261,7 +256,7 @@ public final class Leases {
             if (port.nowNanos() - seen.sinceNanos() >= EXPIRY_NANOS) {
                 Map<String, AttributeValue> beat = Map.of(":beat", value(seen.beat()));
                 write(
-                        Write.delete(keyOfProcess(partition, process), "#beat = :beat", beat),
+                        Write.delete(ItemKey.ofProcess(partition, process), "#beat = :beat", beat),
                         () -> {},
                         done);
             }

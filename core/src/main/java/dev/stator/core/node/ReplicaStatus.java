@@ -5,7 +5,7 @@ import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.partition.ExpiredItems;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ReplicaReport;
-import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
@@ -53,7 +53,7 @@ public record ReplicaStatus(
         long timestampsAheadMillis,
         SequencedMap<NodeId, Long> missingEntries,
         ReplicaDescriptor origin,
-        SplitMessage.Verdict heat) {
+        SplitVerdict heat) {
     /** Returns what the replica has of its items. */
     public ReplicaReport.Content content() {
         if (stopped) {

@@ -20,7 +20,7 @@ import dev.stator.core.node.split.SplitRequests;
 import dev.stator.core.node.spool.Bases;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -150,7 +150,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void found(SplitMessage.Finding finding) {
+    public void found(SplitFinding finding) {
         reports.found(finding);
     }
 

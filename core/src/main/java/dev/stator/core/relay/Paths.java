@@ -1,6 +1,7 @@
 package dev.stator.core.relay;
 
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage;
@@ -60,7 +61,7 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
         NodeId relay = hasRelays() ? relays.get(envelope.to().node()) : null;
         return relay != null
                         && mayBeRelayed(envelope)
-                        && FeatureLevel.of(envelope.message()) <= level
+                        && Compatibility.levelOf(envelope.message()) <= level
                 ? through(relay, envelope)
                 : envelope;
     }

@@ -13,6 +13,7 @@ import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.MetadataMessage.TableFound;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
@@ -174,7 +175,7 @@ final class Directory {
     }
 
     private boolean isOld(Moment asOf) {
-        return agenda.nowNanos() - asOf.nanos >= RouterLimits.MAX_TABLE_AGE_NANOS
+        return agenda.nowNanos() - asOf.nanos >= TableCaching.MAX_TABLE_AGE_NANOS
                 || asOf.changes != place.tableChanges().getAsLong();
     }
 

@@ -4,10 +4,10 @@ import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.metering.Charge;
 import dev.stator.core.metering.Meter;
 import dev.stator.core.metering.PageCharge;
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
-import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
@@ -86,7 +86,7 @@ final class RequestTolls {
     ApiError throttled(
             TableDescriptor table, TableId limited, PlacementKey key, Charge least, Limit limit) {
         core.meter().throttled(table, limited, key, least, limit);
-        String arn = TableReference.arn(region, table.accountId(), table.name());
+        String arn = Arns.arn(region, table.accountId(), table.name());
         Access access = least.access();
         return ThrottlingErrors.of(table, arn, limited, access, limit);
     }

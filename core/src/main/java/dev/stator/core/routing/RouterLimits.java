@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.wire.TableCaching;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,21 +24,6 @@ public record RouterLimits(
         int roundTripMillis) {
     public static final RouterLimits DEFAULT = across(0);
 
-    /**
-     * How long what MemDS told of a table is used without waiting for its next answer. Auto-admin
-     * lets a change of a table take effect only when MemDS has known it for longer, so that no
-     * router goes by the table as it was before. Above what a MemDS node takes that answers, so
-     * that nobody waits who uses a table all the time.
-     */
-    public static final long MAX_TABLE_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /**
-     * How long routers of other processes may use what they were told of a table before MemDS
-     * learnt of a change: half as long again, since their clocks are others. Routers in the process
-     * of the MemDS nodes see the change when these confirm it ({@link RouterPlace#tableChanges}).
-     */
-    public static final long CACHES_ELSEWHERE_NANOS = MAX_TABLE_AGE_NANOS * 3 / 2;
-
     /** Asks of MemDS in flight. At the bound a hit is used without asking, and a miss waits. */
     static final int MAX_ASKS = 65_536;
 
@@ -58,8 +44,8 @@ public record RouterLimits(
 
     /**
      * Returns the bounds for zones that are this far apart. Only the waits for answers grow.
-     * Auto-admin relies on {@link #MAX_TABLE_AGE_NANOS}, so that stays, and nodes may disagree on
-     * the round trip.
+     * Auto-admin relies on {@link TableCaching#MAX_TABLE_AGE_NANOS}, so that stays, and nodes may
+     * disagree on the round trip.
      */
     public static RouterLimits across(int roundTripMillis) {
         return new RouterLimits(

@@ -1,17 +1,6 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.Message.PartitionCall;
-import dev.stator.model.admin.ArchiveCall;
-import dev.stator.model.admin.ControlCall;
-import dev.stator.model.admin.ForwardedCall;
-import dev.stator.model.admin.GroupCall;
-import dev.stator.model.admin.JobCall;
-import dev.stator.model.admin.NodeCall;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.error.Messages;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * What the nodes of a cluster write and send, as a number that only rises. While versions of the
@@ -315,126 +304,7 @@ public final class FeatureLevel {
                     "The archive is not available before all nodes of the cluster run a version of"
                             + " Stator that has it");
 
-    /** The answer in the place of a node that cannot be asked for its replicas. */
-    public static final AdminResponse NO_HEALTH_YET =
-            new AdminResponse.Failed(
-                    new ApiError.Validation("The node does not tell of its replicas"));
-
-    /** A router that is told this asks for the whole stream; no client sees it. */
-    public static final AdminResponse WHOLE_STREAMS_ONLY =
-            new AdminResponse.Failed(
-                    new ApiError.Validation("The control plane describes whole streams only"));
-
     private FeatureLevel() {}
-
-    /** Returns the level that a node must know to read the message. */
-    public static int of(Message message) {
-        return DerivedLevels.ofMessage(message);
-    }
-
-    /**
-     * Returns whether the transport must keep a message from another node. A call needs the level
-     * at both ends, since its answer has to pass as well.
-     */
-    public static boolean isHeldBack(Message message, int senderOffers, int receiverOffers) {
-        int common = Math.min(senderOffers, receiverOffers);
-        if (common >= HIGHEST) {
-            return false;
-        }
-        boolean isCall = message instanceof AdminCall || message instanceof PartitionCall;
-        return of(message) > (isCall ? common : receiverOffers);
-    }
-
-    /** Returns a router's message as it may be sent while the given level is in force. */
-    public static Envelope ofRouter(Envelope envelope, int inForce) {
-        if (inForce < TRANSFERS_AS_SENT
-                && envelope.message() instanceof AdminCall(var id, AdminRequest.StartTransfer it)) {
-            var older =
-                    new AdminRequest.StartTransfer(
-                            it.table(), it.region(), it.clientToken(), it.spec().withoutTableKey());
-            return new Envelope(envelope.from(), envelope.to(), new AdminCall(id, older));
-        }
-        return inForce < DEADLINES && envelope.message() instanceof PartitionCall call
-                ? new Envelope(envelope.from(), envelope.to(), call.with(Waiter.NONE))
-                : envelope;
-    }
-
-    public static boolean isAboutStreams(TableChange change) {
-        return change instanceof TableChange.StreamSetting
-                || change instanceof TableChange.ExpirySetting;
-    }
-
-    /** The answer to a request that nodes which are older than it do not know. */
-    public static AdminResponse answerOfOlder(AdminRequest request) {
-        return switch (request) {
-            case AdminRequest.ListStreams _ -> new AdminResponse.StreamNames(List.of(), false);
-            case AdminRequest.DescribeStreamShards _ -> WHOLE_STREAMS_ONLY;
-            case AdminRequest.ListGlobalTables _ ->
-                    new AdminResponse.GlobalTables(List.of(), false);
-            case AdminRequest.ListInsights _ -> new AdminResponse.InsightsList(List.of(), false);
-            case AdminRequest.DescribeConsumption _ -> new AdminResponse.Failed(NO_INSIGHTS_YET);
-            case AdminRequest.UpdateTable update ->
-                    new AdminResponse.Failed(notYet(update.change()));
-            case AdminRequest.DescribeStream _ ->
-                    new AdminResponse.Failed(
-                            new ApiError.ResourceNotFound(
-                                    Messages.RESOURCE_NOT_FOUND + ": Stream not found"));
-            case AdminRequest.AboutStreamResource _ ->
-                    new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
-            case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
-            case AdminRequest.Forwarded forwarded -> answerOfOlder(forwarded.call());
-            case AdminRequest.ListBackups _,
-                    AdminRequest.DescribeBackup _,
-                    AdminRequest.DeleteBackup _ ->
-                    AdminResponse.Backups.of(Optional.empty());
-            case AdminRequest.AboutRecovery _,
-                    AdminRequest.AboutBackups _,
-                    AdminRequest.RestoreCluster _ ->
-                    new AdminResponse.Failed(NO_RESTORES_YET);
-            case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
-            case AdminRequest.StartTransfer start
-                    when !start.table().schema().vectorIndexes().isEmpty() ->
-                    new AdminResponse.Failed(notYet(VECTOR_INDEXES));
-            case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
-            case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
-            case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
-            default -> new AdminResponse.Failed(notYet(DerivedLevels.ofAdminRequest(request)));
-        };
-    }
-
-    public static AdminResponse answerOfOlder(ForwardedCall call) {
-        return switch (call) {
-            case ControlCall.ListLosses list ->
-                    AdminResponse.Answered.to(list, ControlCall.LossListing.NONE);
-            case ControlCall.ListRemarks list ->
-                    AdminResponse.Answered.to(list, new ControlCall.Remarks(List.of()));
-            default -> new AdminResponse.Failed(notYet(call));
-        };
-    }
-
-    /** Returns the error for a change that needs a higher level than the one in force. */
-    public static Optional<ApiError> refusalOf(TableChange change, int inForce) {
-        return DerivedLevels.ofTableChange(change) <= inForce
-                ? Optional.empty()
-                : Optional.of(notYet(change));
-    }
-
-    private static ApiError notYet(ForwardedCall call) {
-        return switch (call) {
-            case ArchiveCall.DescribeArchive _ -> NO_ARCHIVE_YET;
-            case JobCall.RestoreArchivedTable _, ForwardedCall.AboutJobs _ -> NO_RESTORES_YET;
-            case GroupCall.DescribeHeat _ -> NO_HEAT_MAP_YET;
-            case NodeCall.ReplaceNode _ -> NO_REPLACEMENT_YET;
-            case ControlCall.ListEvents _, ForwardedCall.AboutNodes _ -> NO_CHANGE_OF_NODES_YET;
-            case ControlCall<?> _ -> notYet(DerivedLevels.ofForwardedCall(call));
-        };
-    }
-
-    private static ApiError notYet(TableChange change) {
-        return change instanceof TableChange.InsightsSetting
-                ? NO_INSIGHTS_YET
-                : notYet(DerivedLevels.ofTableChange(change));
-    }
 
     /** Returns the error for a request that needs this level, where it has none of its own. */
     public static ApiError notYet(int level) {

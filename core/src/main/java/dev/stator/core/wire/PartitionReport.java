@@ -16,7 +16,7 @@ public record PartitionReport(
         KeyRange range,
         String leader,
         Contents contents,
-        SplitMessage.Finding heat,
+        SplitFinding heat,
         String split) {
 
     /**

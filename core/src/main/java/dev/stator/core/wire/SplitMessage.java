@@ -2,7 +2,6 @@ package dev.stator.core.wire;
 
 import dev.stator.generator.Tag;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -15,49 +14,10 @@ public sealed interface SplitMessage extends Message {
     /** The longest key at which a partition is split: its state in the store holds two of them. */
     int KEY_BYTES_MAX = 512;
 
-    /** What follows for a partition from its requests, or from its size. */
-    enum Verdict {
-        /** It is not hot, or not for long enough. */
-        @Tag(0)
-        CALM,
-        /** It is hot, and both parts would get requests. */
-        @Tag(1)
-        SPLIT_FOR_HEAT,
-        /** One item or item collection has the load. A split can only take its neighbours away. */
-        @Tag(2)
-        HOT_KEY,
-        /** The requests move along the keys: one part would get all of them. */
-        @Tag(3)
-        SEQUENTIAL,
-        @Tag(4)
-        SPLIT_FOR_SIZE
-    }
-
-    /**
-     * What one replica has served lately, and what follows from that.
-     *
-     * @param key where to split, if a split is wanted
-     */
-    record Finding(
-            GroupId group,
-            long readsPerSecond,
-            long writesPerSecond,
-            Verdict verdict,
-            Optional<PlacementKey> key) {
-        /** A write counts for so many reads, as in what a partition of the service serves. */
-        public static final int WRITE_WEIGHT =
-                InitialPartitions.READ_UNITS_EACH / InitialPartitions.WRITE_UNITS_EACH;
-
-        /** In reads a second. */
-        public long load() {
-            return readsPerSecond + WRITE_WEIGHT * writesPerSecond;
-        }
-    }
-
     /** A storage node tells auto-admin of its hottest and largest partitions. */
     @Tag(value = 1, since = FeatureLevel.SPLITS)
     @To(Address.Role.ADMIN)
-    record FindingsTold(List<Finding> findings) implements SplitMessage {
+    record FindingsTold(List<SplitFinding> findings) implements SplitMessage {
         public FindingsTold {
             findings = List.copyOf(findings);
         }

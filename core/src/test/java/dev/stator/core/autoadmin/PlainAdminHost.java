@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
@@ -39,7 +40,7 @@ public interface PlainAdminHost extends AdminHost {
 
     @Override
     default void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
-        reply.accept(FeatureLevel.NO_HEALTH_YET);
+        reply.accept(Compatibility.NO_HEALTH_YET);
     }
 
     @Override

@@ -11,9 +11,11 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.key.KeyRange;
@@ -95,11 +97,11 @@ final class Reshaping {
         for (PartitionDescriptor partition : table.table().partitions()) {
             if (partition.range().contains(key)) {
                 var finding =
-                        new SplitMessage.Finding(
+                        new SplitFinding(
                                 new GroupId(partition.groupId()),
                                 0,
                                 0,
-                                SplitMessage.Verdict.SPLIT_FOR_SIZE,
+                                SplitVerdict.SPLIT_FOR_SIZE,
                                 Optional.of(key));
                 world.hosts
                         .keySet()

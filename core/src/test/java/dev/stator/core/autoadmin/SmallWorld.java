@@ -10,7 +10,6 @@ import dev.stator.core.autoadmin.records.SystemStore;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -45,6 +44,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -117,7 +117,7 @@ public final class SmallWorld {
                     Address.admin(node),
                     founders,
                     new AdminPeriods(
-                            RouterLimits.CACHES_ELSEWHERE_NANOS,
+                            TableCaching.CACHES_ELSEWHERE_NANOS,
                             streamPeriods,
                             REPLACE_AFTER_NANOS,
                             REPLACE_AFTER_NANOS,

@@ -23,6 +23,7 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
@@ -568,13 +569,13 @@ final class FakeCluster {
                         AdminRequest.ChangeReplicas _,
                         AdminRequest.ListGlobalTables _,
                         AdminRequest.ListInsights _ ->
-                        FeatureLevel.answerOfOlder(request);
+                        Compatibility.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,
                         AdminRequest.AboutBackups _,
                         AdminRequest.Forwarded _ ->
-                        FeatureLevel.answerOfOlder(request);
+                        Compatibility.answerOfOlder(request);
                 case AdminRequest.AboutNodes _ -> new AdminResponse.Nodes(List.of());
                 case AdminRequest.UpdateTable(String account, String name, var change) -> {
                     FakeTable table = existing(name);
@@ -590,7 +591,7 @@ final class FakeCluster {
                                 int limit) ->
                         list(startAfter, limit);
                 case AdminRequest.DescribeStreamShards _ when isOlder ->
-                        FeatureLevel.answerOfOlder(request);
+                        Compatibility.answerOfOlder(request);
                 case AdminRequest.DescribeStreamShards(String account, var stream, var choice) -> {
                     AdminResponse whole = streams.describe(stream);
                     yield whole instanceof AdminResponse.Stream(var found)

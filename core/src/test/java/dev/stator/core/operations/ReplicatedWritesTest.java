@@ -3,12 +3,12 @@ package dev.stator.core.operations;
 import static dev.stator.core.operations.TestItems.item;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DescribeStreamResponse;
 import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.ShardIteratorType;
-import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.core.operations.global.PeerResponse;
 import dev.stator.core.operations.global.PurgeRequest;
@@ -289,7 +289,7 @@ class ReplicatedWritesTest {
     @Test
     void theSenderReadsLocalWritesWithFullItemsInPagesThatFitACall() {
         String arn =
-                TableReference.arn(FakeCluster.REGION, FakeCluster.ACCOUNT, TABLE)
+                Arns.arn(FakeCluster.REGION, FakeCluster.ACCOUNT, TABLE)
                         + "/stream/2030-01-01T00:00:00.000";
         Item large = item("a", "k", "b", "x".repeat(400_000));
         apply(List.of(put("k")));

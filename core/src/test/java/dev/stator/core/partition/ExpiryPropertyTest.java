@@ -2,12 +2,12 @@ package dev.stator.core.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
@@ -19,6 +19,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -181,6 +182,7 @@ class ExpiryPropertyTest {
     }
 
     private static long secondsOf(Item item, TableSettings.TimeToLive setting) {
-        return ConsumerTable.number(item, setting.attributeName());
+        var time = (AttributeValue.N) Objects.requireNonNull(item.get(setting.attributeName()));
+        return time.value().value().longValueExact();
     }
 }

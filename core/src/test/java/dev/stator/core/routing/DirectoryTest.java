@@ -12,6 +12,7 @@ import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.routing.LittleCluster.End;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage;
@@ -178,7 +179,8 @@ class DirectoryTest {
 
         assertThat(partitionOf(705)).containsExactly(Optional.of(TABLE.partitions().get(5)));
         assertThat(cluster.sent)
-                .allMatch(envelope -> FeatureLevel.of(envelope.message()) == FeatureLevel.FIRST);
+                .allMatch(envelope ->
+                        Compatibility.levelOf(envelope.message()) == FeatureLevel.FIRST);
     }
 
     /** Returns a list that gets the table when the router has it. MemDS does not answer. */

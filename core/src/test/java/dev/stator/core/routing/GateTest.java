@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.ApiRequest;
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.PolicyDocument;
 import dev.stator.core.operations.context.IamResource;
@@ -58,7 +59,7 @@ class GateTest {
     private static final String ANSWERED = "answered";
     private static final String BY_RESOURCE = "with an explicit deny in a resource-based policy";
     private static final String NO_ALLOW = "because no identity-based policy allows";
-    private static final String ARN = TableReference.arn("eu-west-1", ACCOUNT, ORDERS);
+    private static final String ARN = Arns.arn("eu-west-1", ACCOUNT, ORDERS);
     private static final TableReference TABLE = TableReference.named(ORDERS);
     private static final TableReference SECRET = TableReference.named("secret");
     private static final Caller NOBODY = alice(List.of());

@@ -17,6 +17,7 @@ import dev.stator.core.wire.AdminMessage.NodeReport;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaReport;
@@ -204,7 +205,7 @@ class OperatorListingsTest {
     private int levelOf(Operation operation, OperatorCall<?> call) {
         requests.clear();
         run(new OperatorRequest(operation, call));
-        return FeatureLevel.of(new AdminCall(1, requests.getFirst()));
+        return Compatibility.levelOf(new AdminCall(1, requests.getFirst()));
     }
 
     private List<GroupCall.Group> groups() {
@@ -346,7 +347,7 @@ class OperatorListingsTest {
 
     @Test
     void nothingIsClaimedOfANodeBelowTheLevelOrOfTheGroupsThatItLeads() {
-        AdminResponse ofOlder = FeatureLevel.answerOfOlder(new AdminRequest.CountReplicas());
+        AdminResponse ofOlder = Compatibility.answerOfOlder(new AdminRequest.CountReplicas());
         says("c", ofOlder);
         assertThat(group()).isEqualTo("a: OK 0, OK 0, UNKNOWN 0");
         allAreSound();

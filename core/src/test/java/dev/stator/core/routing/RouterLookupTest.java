@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.routing.LittleCluster.Client;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
@@ -77,7 +78,7 @@ class RouterLookupTest extends RouterFixture {
         cluster.tables(entry("orders", 7, 1));
         assertThat(found()).containsExactly(active("orders", 7, 1));
         cluster.tables(entry("orders", 7, 2));
-        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(RouterLimits.MAX_TABLE_AGE_NANOS));
+        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(TableCaching.MAX_TABLE_AGE_NANOS));
         assertThat(found()).containsExactly(active("orders", 7, 2));
     }
 
@@ -127,7 +128,7 @@ class RouterLookupTest extends RouterFixture {
         assertThat(cluster.start(refusing).error()).isEqualTo(Failures.NO_METADATA);
         assertThat(cluster.start(refusing).error()).as("cached").isEqualTo(Failures.NO_METADATA);
         cluster.tables(entry("orders", 7, 1));
-        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(RouterLimits.MAX_TABLE_AGE_NANOS));
+        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(TableCaching.MAX_TABLE_AGE_NANOS));
         assertThat(cluster.start(refusing).error()).isEqualTo(mismatch);
     }
 

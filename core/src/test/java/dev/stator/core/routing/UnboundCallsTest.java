@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.metering.PageCharge;
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
@@ -37,7 +38,7 @@ class UnboundCallsTest extends RouterFixture {
     private static final IamResource STREAM = IamResource.of(new StreamName("orders", "label"));
     private static final IamResource OTHER = TableReference.named("other");
     private static final IamResource FOREIGN =
-            TableReference.parse(TableReference.arn("eu-west-1", "999999999999", "orders"));
+            TableReference.parse(Arns.arn("eu-west-1", "999999999999", "orders"));
     private static final IamResource ALL = IamResource.Wildcard.ALL;
 
     @Test

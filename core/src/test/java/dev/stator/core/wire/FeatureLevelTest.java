@@ -126,8 +126,8 @@ class FeatureLevelTest {
             for (int seed = 0; seed < SEEDS; seed++) {
                 Envelope envelope = new RandomMessages(seed, kind).envelope();
                 int inForce = seed % 2 == 0 ? FeatureLevel.DEADLINES - 1 : FeatureLevel.DEADLINES;
-                Message message = FeatureLevel.ofRouter(envelope, inForce).message();
-                assertThat(FeatureLevel.of(message))
+                Message message = Compatibility.ofRouter(envelope, inForce).message();
+                assertThat(Compatibility.levelOf(message))
                         .as("%s, seed %d", kind, seed)
                         .isEqualTo(latestIn(message));
             }
@@ -139,20 +139,20 @@ class FeatureLevelTest {
         TableChange expiry = new TableChange.ExpirySetting(true, "at");
         TableChange insights = new TableChange.InsightsSetting("", Optional.empty());
 
-        assertThat(FeatureLevel.refusalOf(expiry, 1)).contains(FeatureLevel.NO_STREAMS_YET);
-        assertThat(FeatureLevel.refusalOf(expiry, 2)).isEmpty();
-        assertThat(FeatureLevel.refusalOf(insights, 8)).contains(FeatureLevel.NO_INSIGHTS_YET);
-        assertThat(FeatureLevel.refusalOf(insights, 9)).isEmpty();
+        assertThat(Compatibility.refusalOf(expiry, 1)).contains(FeatureLevel.NO_STREAMS_YET);
+        assertThat(Compatibility.refusalOf(expiry, 2)).isEmpty();
+        assertThat(Compatibility.refusalOf(insights, 8)).contains(FeatureLevel.NO_INSIGHTS_YET);
+        assertThat(Compatibility.refusalOf(insights, 9)).isEmpty();
     }
 
     @Test
     void aCallIsHeldBackWhereItsAnswerWouldBe() {
         Message call = new AdminCall(1, new AdminRequest.CountReplicas());
 
-        assertThat(FeatureLevel.isHeldBack(call, 9, 9)).isFalse();
-        assertThat(FeatureLevel.isHeldBack(call, 9, 8)).isTrue();
-        assertThat(FeatureLevel.isHeldBack(call, 8, 9)).isTrue();
-        assertThat(FeatureLevel.isHeldBack(new AdminCall(1, new AdminRequest.ListNodes()), 8, 8))
+        assertThat(Compatibility.isHeldBack(call, 9, 9)).isFalse();
+        assertThat(Compatibility.isHeldBack(call, 9, 8)).isTrue();
+        assertThat(Compatibility.isHeldBack(call, 8, 9)).isTrue();
+        assertThat(Compatibility.isHeldBack(new AdminCall(1, new AdminRequest.ListNodes()), 8, 8))
                 .isFalse();
     }
 
@@ -161,7 +161,7 @@ class FeatureLevelTest {
         Message unfilled =
                 new Message.Replication(GroupId.SYSTEM, new GroupMessage.Unfilled(Ballot.NONE));
 
-        assertThat(FeatureLevel.isHeldBack(unfilled, 9, 1)).isTrue();
-        assertThat(FeatureLevel.isHeldBack(unfilled, 1, 9)).isFalse();
+        assertThat(Compatibility.isHeldBack(unfilled, 9, 1)).isTrue();
+        assertThat(Compatibility.isHeldBack(unfilled, 1, 9)).isFalse();
     }
 }

@@ -3,10 +3,10 @@ package dev.stator.server.audit;
 import dev.stator.core.operations.ApiRequest;
 import dev.stator.core.operations.admin.OperatorRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.Metering;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.global.PeerRequest;
 import dev.stator.core.wire.PeerCall;
 import dev.stator.interchange.json.Json;
@@ -227,7 +227,7 @@ public final class AuditedCall {
         if (nameOrArn.startsWith("arn:")) {
             resources.add(nameOrArn);
         } else if (caller != null && TableName.isValid(nameOrArn)) {
-            resources.add(TableReference.arn(region(), caller.accountId(), nameOrArn));
+            resources.add(Arns.arn(region(), caller.accountId(), nameOrArn));
         }
     }
 

@@ -3,7 +3,7 @@ package dev.stator.server.monitoring;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeUsage;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.server.metrics.Metric;
@@ -26,8 +26,11 @@ final class MemberMetrics {
         for (NodeStatus node : nodes) {
             addPlaceAndUsage(all, node);
             addLags(all, node, hearing);
-            for (Verdict verdict :
-                    List.of(Verdict.SPLIT_FOR_HEAT, Verdict.HOT_KEY, Verdict.SEQUENTIAL)) {
+            for (SplitVerdict verdict :
+                    List.of(
+                            SplitVerdict.SPLIT_FOR_HEAT,
+                            SplitVerdict.HOT_KEY,
+                            SplitVerdict.SEQUENTIAL)) {
                 long count = node.count(replica -> replica.heat() == verdict);
                 all.add(Metric.HOT_REPLICAS, count, node.name(), Scrape.word(verdict));
             }

@@ -1,7 +1,6 @@
 package dev.stator.server.process;
 
 import dev.stator.core.relay.Relay;
-import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
@@ -9,11 +8,13 @@ import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
@@ -367,7 +368,7 @@ final class NodeProcess implements RunningServer {
                         nodes.present().nodes(),
                         config.access(),
                         false,
-                        sent -> transport.send(FeatureLevel.ofRouter(sent, levels.inForce())),
+                        sent -> transport.send(Compatibility.ofRouter(sent, levels.inForce())),
                         () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
                         throttling,
                         levels::inForce,
@@ -429,7 +430,7 @@ final class NodeProcess implements RunningServer {
                         genesis.nodes(),
                         ShardCount.ofNode(genesis),
                         Timing.across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS)),
-                        new RouterCaches(own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
+                        new RouterCaches(own::tablesChanged, TableCaching.CACHES_ELSEWHERE_NANOS),
                         Optional.empty(),
                         news,
                         memory,
@@ -618,7 +619,7 @@ final class NodeProcess implements RunningServer {
                         new Envelope(
                                 envelope.to(),
                                 envelope.from(),
-                                new AdminAnswer(callId, FeatureLevel.answerOfOlder(request))),
+                                new AdminAnswer(callId, Compatibility.answerOfOlder(request))),
                         0);
             } else {
                 undelivered(envelope);

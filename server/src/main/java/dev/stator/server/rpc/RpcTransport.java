@@ -1,5 +1,6 @@
 package dev.stator.server.rpc;
 
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
@@ -228,7 +229,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     private void add(RpcPeer peer, Envelope envelope) {
-        if (FeatureLevel.isHeldBack(envelope.message(), levels.offered(), peer.readsUpTo())) {
+        if (Compatibility.isHeldBack(envelope.message(), levels.offered(), peer.readsUpTo())) {
             losses.notUnderstood(envelope);
         } else if (!encodeFor(peer, envelope)) {
             losses.undelivered(envelope);

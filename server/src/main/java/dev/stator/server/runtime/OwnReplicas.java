@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.replication.GroupId;
@@ -40,7 +41,7 @@ public record OwnReplicas(
                         shard -> shard.scrubs(groups, order),
                         all -> reply.accept(new AdminResponse.Scrubs(isOn, all, files.report())));
             }
-            case AdminRequest.ToEachWatch _ -> reply.accept(FeatureLevel.answerOfOlder(request));
+            case AdminRequest.ToEachWatch _ -> reply.accept(Compatibility.answerOfOlder(request));
             case AdminRequest.DescribeConsumption asked -> meter.describe(asked, reply);
             case AdminRequest.CountReplicas _ ->
                     gather(shard -> shard.status().result(), all -> reply.accept(counts(all)));

@@ -1,6 +1,6 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.routing.RouterLimits;
+import dev.stator.core.wire.TableCaching;
 
 /**
  * What routers remember of tables.
@@ -11,5 +11,5 @@ import dev.stator.core.routing.RouterLimits;
 public record RouterCaches(Runnable tablesChanged, long routerCacheNanos) {
     /** There are no routers in this process. */
     public static final RouterCaches ELSEWHERE =
-            new RouterCaches(() -> {}, RouterLimits.CACHES_ELSEWHERE_NANOS);
+            new RouterCaches(() -> {}, TableCaching.CACHES_ELSEWHERE_NANOS);
 }

@@ -10,6 +10,7 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
@@ -61,7 +62,7 @@ public final class LevelChecker implements ShardWatch {
         if (needed == FeatureLevel.FIRST) {
             return;
         }
-        int stated = FeatureLevel.of(message);
+        int stated = Compatibility.levelOf(message);
         for (int release : Versions.RELEASED) {
             if (stated <= release && release < needed) {
                 violations.add(

@@ -7,15 +7,15 @@ import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
@@ -56,7 +56,7 @@ final class AdminProcess {
                         AdminPeriods.of(
                                         process.node().cluster().sharedTableNews().isPresent()
                                                 ? 0
-                                                : RouterLimits.CACHES_ELSEWHERE_NANOS)
+                                                : TableCaching.CACHES_ELSEWHERE_NANOS)
                                 .withAbsence(STAND_IN_AFTER_NANOS, REPLACE_AFTER_NANOS)
                                 .withStreams(
                                         new StreamPeriods(
@@ -93,7 +93,7 @@ final class AdminProcess {
         @Override
         @NotSimulated
         public void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
-            reply.accept(FeatureLevel.NO_HEALTH_YET);
+            reply.accept(Compatibility.NO_HEALTH_YET);
         }
 
         @Override

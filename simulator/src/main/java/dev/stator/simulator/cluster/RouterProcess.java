@@ -15,8 +15,8 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
@@ -98,7 +98,7 @@ final class RouterProcess {
         SimulatedCluster cluster = process.node().cluster();
         cluster.network()
                 .send(
-                        FeatureLevel.ofRouter(
+                        Compatibility.ofRouter(
                                 envelope, cluster.versions().inForceAt(process.node())));
     }
 

@@ -6,6 +6,7 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
@@ -601,7 +602,7 @@ public final class SimulatedCluster {
     private void notUnderstood(Envelope envelope) {
         SimulatedNode calling = node(envelope.from().node());
         if (envelope.message() instanceof AdminMessage.AdminCall(long callId, var request)) {
-            var answer = new AdminMessage.AdminAnswer(callId, FeatureLevel.answerOfOlder(request));
+            var answer = new AdminMessage.AdminAnswer(callId, Compatibility.answerOfOlder(request));
             calling.answerRouter(new Envelope(envelope.to(), envelope.from(), answer));
         } else {
             calling.undelivered(envelope);

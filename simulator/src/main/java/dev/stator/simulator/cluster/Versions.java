@@ -1,6 +1,7 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
@@ -151,7 +152,7 @@ public final class Versions {
         }
         SimulatedNode sender = cluster.node(envelope.from().node());
         return sender.bug() != PlantedBug.SEND_TO_OLDER_NODE
-                && FeatureLevel.isHeldBack(
+                && Compatibility.isHeldBack(
                         envelope.message(),
                         offeredBy(sender),
                         offeredBy(cluster.node(envelope.to().node())));

@@ -1,7 +1,7 @@
 package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.JobProgress;
-import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
@@ -124,7 +124,7 @@ final class ExportFiles {
         TableDescriptor table = export.table();
         ExportLayout.Summary summary =
                 new ExportLayout.Summary(
-                        TableReference.arn(export.region(), table.accountId(), table.name()),
+                        Arns.arn(export.region(), table.accountId(), table.name()),
                         table.id().toUuid(),
                         Instant.ofEpochMilli(export.startedMillis()),
                         Instant.ofEpochMilli(wallMillis.getAsLong()),

@@ -14,6 +14,7 @@ import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.ArchiveSettingsTold;
 import dev.stator.core.wire.Message.SpoolReported;
@@ -427,7 +428,7 @@ public final class ArchiveAdmin {
         context.answerAsLeader(
                 () ->
                         context.records().level() < FeatureLevel.ARCHIVE_CHECKS
-                                ? FeatureLevel.answerOfOlder(call)
+                                ? Compatibility.answerOfOlder(call)
                                 : AdminResponse.Answered.to(
                                         call,
                                         check.map(present -> present.answer(call))

@@ -9,6 +9,7 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.error.ApiError;
@@ -70,7 +71,7 @@ public final class BackupAdmin {
 
     public void request(AdminRequest.AboutBackups request, Consumer<AdminResponse> reply) {
         if (context.records().isLoaded() && context.records().level() < FeatureLevel.RESTORES) {
-            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
+            context.answerAsLeader(() -> Compatibility.answerOfOlder(request), reply);
             return;
         }
         long deadlineNanos = context.nowNanos() + WAIT_NANOS;
@@ -106,7 +107,7 @@ public final class BackupAdmin {
                     case ControlCall.AcceptLoss accept -> () -> accept(accept, reply);
                 };
         if (context.records().isLoaded() && context.records().level() < FeatureLevel.RESTORES) {
-            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(call), reply);
+            context.answerAsLeader(() -> Compatibility.answerOfOlder(call), reply);
         } else {
             whenLoaded(deadlineNanos, reply, answer);
         }
@@ -194,7 +195,7 @@ public final class BackupAdmin {
                             new ApiError.Validation(
                                     "Id must name a loss that 'stator admin accept-loss' lists")));
         } else if (!losses.areRecorded()) {
-            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(call), reply);
+            context.answerAsLeader(() -> Compatibility.answerOfOlder(call), reply);
         } else if (call.equals(ControlCall.AcceptLoss.FUTURE)) {
             archive.confirmClock();
             context.answerAsLeader(() -> AdminResponse.Answered.to(call, losses.list(0)), reply);

@@ -2,7 +2,7 @@ package dev.stator.core.autoadmin.placement;
 
 import dev.stator.core.autoadmin.reports.Headroom;
 import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -38,12 +38,12 @@ final class Cooling {
     private static final int NODES_MAX = 6;
 
     /** A group with its heat. */
-    record Group(GroupId id, List<Member> members, long sizeBytes, Finding heat) {
+    record Group(GroupId id, List<Member> members, long sizeBytes, SplitFinding heat) {
         private long loadOn(NodeId node) {
             if (members.getFirst().node().equals(node)) {
                 return heat.load();
             }
-            return has(node) ? Finding.WRITE_WEIGHT * heat.writesPerSecond() / 2 : 0;
+            return has(node) ? SplitFinding.WRITE_WEIGHT * heat.writesPerSecond() / 2 : 0;
         }
 
         private boolean has(NodeId node) {

@@ -1,7 +1,7 @@
 package dev.stator.core.autoadmin.splits;
 
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.Collections;
@@ -26,7 +26,7 @@ public final class Findings {
     /** How many requests for splits wait for the next plan. Nodes repeat the others. */
     static final int WANTED_MAX = 10_000;
 
-    private record Told(NodeId node, Finding finding, long atNanos) {}
+    private record Told(NodeId node, SplitFinding finding, long atNanos) {}
 
     /** The findings by replica, because each replica counts only the requests that it serves. */
     private final SortedMap<GroupId, SortedMap<NodeId, Told>> heat = new TreeMap<>();
@@ -37,13 +37,13 @@ public final class Findings {
                             .thenComparing(told -> told.finding.group())
                             .thenComparing(Told::node));
 
-    private final SortedMap<GroupId, Finding> wanted = new TreeMap<>();
+    private final SortedMap<GroupId, SplitFinding> wanted = new TreeMap<>();
 
-    void take(NodeId node, Finding finding, long nowNanos) {
+    void take(NodeId node, SplitFinding finding, long nowNanos) {
         if (finding.key().isPresent() && wanted.size() < WANTED_MAX) {
             wanted.put(finding.group(), finding);
         }
-        if (finding.verdict() != Verdict.SPLIT_FOR_SIZE) {
+        if (finding.verdict() != SplitVerdict.SPLIT_FOR_SIZE) {
             Told told = new Told(node, finding, nowNanos);
             Told before =
                     heat.computeIfAbsent(finding.group(), _ -> new TreeMap<>()).put(node, told);
@@ -71,14 +71,14 @@ public final class Findings {
      * Returns the splits requested since the last call, the hottest first, and expires old
      * findings.
      */
-    List<Finding> takeWanted(long nowNanos) {
+    List<SplitFinding> takeWanted(long nowNanos) {
         coldestFirst.stream()
                 .filter(told -> nowNanos - told.atNanos >= FRESH_NANOS)
                 .toList()
                 .forEach(this::drop);
-        List<Finding> taken =
+        List<SplitFinding> taken =
                 wanted.values().stream()
-                        .sorted(Comparator.comparingLong(Finding::load).reversed())
+                        .sorted(Comparator.comparingLong(SplitFinding::load).reversed())
                         .toList();
         wanted.clear();
         return taken;
@@ -90,19 +90,22 @@ public final class Findings {
     }
 
     /** Returns the requests of all replicas of a group, with the verdict of the busiest replica. */
-    public Finding of(GroupId group) {
-        List<Finding> all =
+    public SplitFinding of(GroupId group) {
+        List<SplitFinding> all =
                 heat.getOrDefault(group, Collections.emptySortedMap()).values().stream()
                         .map(Told::finding)
                         .toList();
-        return new Finding(
+        return new SplitFinding(
                 group,
-                all.stream().mapToLong(Finding::readsPerSecond).sum(),
-                all.stream().mapToLong(Finding::writesPerSecond).max().orElse(0), // Leader only.
+                all.stream().mapToLong(SplitFinding::readsPerSecond).sum(),
                 all.stream()
-                        .max(Comparator.comparingLong(Finding::load))
-                        .map(Finding::verdict)
-                        .orElse(Verdict.CALM),
+                        .mapToLong(SplitFinding::writesPerSecond)
+                        .max()
+                        .orElse(0), // Leader only.
+                all.stream()
+                        .max(Comparator.comparingLong(SplitFinding::load))
+                        .map(SplitFinding::verdict)
+                        .orElse(SplitVerdict.CALM),
                 Optional.empty());
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin.splits;
 
-import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ final class HeatHistory {
             groups.keySet().retainAll(findings.groups());
         }
         for (GroupId group : findings.groups()) {
-            Finding finding = findings.of(group);
+            SplitFinding finding = findings.of(group);
             boolean hasRoom = groups.size() < GROUPS_MAX || groups.containsKey(group);
             if (finding.load() > 0 && hasRoom && exists.test(group)) {
                 Rings rings = groups.computeIfAbsent(group, _ -> new Rings());
@@ -131,14 +131,14 @@ final class HeatHistory {
             return beganNanos + TimeUnit.SECONDS.toNanos(first * stepSeconds());
         }
 
-        /** Returns the highest load of any step, in the units of {@link Finding#load}. */
+        /** Returns the highest load of any step, in the units of {@link SplitFinding#load}. */
         long peak(GroupId group) {
             Rings rings = groups.get(group);
             long peak = 0;
             for (long step = first; rings != null && step <= newest; step++) {
                 int place = place(resolution, step);
                 long writes = rings.writes[place];
-                peak = Math.max(peak, rings.reads[place] + Finding.WRITE_WEIGHT * writes);
+                peak = Math.max(peak, rings.reads[place] + SplitFinding.WRITE_WEIGHT * writes);
             }
             return peak;
         }

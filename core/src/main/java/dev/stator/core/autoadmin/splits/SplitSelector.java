@@ -5,8 +5,8 @@ import dev.stator.core.autoadmin.records.GroupReplica;
 import dev.stator.core.autoadmin.records.PlannedSplit;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.PartitionDescriptor;
@@ -42,9 +42,9 @@ final class SplitSelector {
         this.context = context;
     }
 
-    Optional<Wish> of(Finding finding) {
-        boolean isolates = finding.verdict() == Verdict.HOT_KEY;
-        String reason = finding.verdict() == Verdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
+    Optional<Wish> of(SplitFinding finding) {
+        boolean isolates = finding.verdict() == SplitVerdict.HOT_KEY;
+        String reason = finding.verdict() == SplitVerdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
         return context.tables()
                 .tableOf(finding.group())
                 .filter(table -> !isolates || longBounds(table, finding.group()) < LONG_BOUNDS_MAX)

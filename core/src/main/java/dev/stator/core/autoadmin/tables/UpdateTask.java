@@ -10,7 +10,7 @@ import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.wire.AdminRequest.ChangeReplicas;
 import dev.stator.core.wire.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -59,7 +59,7 @@ final class UpdateTask extends TableTask {
     }
 
     private void decide(TableRecord before) {
-        Optional<ApiError> tooEarly = FeatureLevel.refusalOf(request.change(), records().level());
+        Optional<ApiError> tooEarly = Compatibility.refusalOf(request.change(), records().level());
         if (tooEarly.isPresent()) {
             fail(tooEarly.get());
             return;
@@ -103,7 +103,7 @@ final class UpdateTask extends TableTask {
         TableDescriptor table = before.table();
         TableRecord changed = before.changed(takesTime() ? updating(wanted) : wanted, switches);
         TableRecord after =
-                FeatureLevel.isAboutStreams(request.change())
+                Compatibility.isAboutStreams(request.change())
                         ? changed.redefined(context().wallMillis())
                         : changed;
         if (beginWriting()) {

@@ -3,8 +3,8 @@ package dev.stator.core.node.replica;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class Heat {
     /** The key that halved the previous window's sample. */
     private @Nullable PlacementKey candidate;
 
-    private Verdict verdict = Verdict.CALM;
+    private SplitVerdict verdict = SplitVerdict.CALM;
 
     /** Null except from a call above the cap until the end of a window without one. */
     private @Nullable HotKeys hotKeys;
@@ -71,7 +71,7 @@ final class Heat {
         }
         List<PlacementKey> keys = sample;
         if (keys != null) {
-            for (int i = isWrite ? Finding.WRITE_WEIGHT : 1; i > 0; i--) {
+            for (int i = isWrite ? SplitFinding.WRITE_WEIGHT : 1; i > 0; i--) {
                 sample(keys, key);
             }
         }
@@ -119,15 +119,15 @@ final class Heat {
     /**
      * Returns the last window's verdict, or CALM if no request has come to end the window after it.
      */
-    Verdict verdict(SplitLimits limits, long nowNanos) {
-        return nowNanos - beganNanos < 2 * limits.windowNanos() ? verdict : Verdict.CALM;
+    SplitVerdict verdict(SplitLimits limits, long nowNanos) {
+        return nowNanos - beganNanos < 2 * limits.windowNanos() ? verdict : SplitVerdict.CALM;
     }
 
     /** Returns the finding of the current window, and begins the next one. */
-    Finding endWindow(SplitLimits limits, KeyRange range, int level, long nowNanos) {
+    SplitFinding endWindow(SplitLimits limits, KeyRange range, int level, long nowNanos) {
         double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean isHot =
-                (writes + reads / (double) Finding.WRITE_WEIGHT) / seconds
+                (writes + reads / (double) SplitFinding.WRITE_WEIGHT) / seconds
                                 >= limits.writesPerSecond()
                         || Math.max(readCapSeconds, writeCapSeconds) >= HOT_SHARE_OF_CAP * seconds;
         List<PlacementKey> sorted =
@@ -135,25 +135,26 @@ final class Heat {
         PlacementKey tried = candidate;
         candidate = middle(sorted).filter(key -> divides(key, sorted)).orElse(null);
         if (sorted.isEmpty() || (tried == null && candidate != null)) {
-            verdict = Verdict.CALM;
+            verdict = SplitVerdict.CALM;
         } else if (tried == null || candidate == null) {
-            verdict = Verdict.HOT_KEY;
+            verdict = SplitVerdict.HOT_KEY;
         } else {
-            verdict = divides(tried, sorted) ? Verdict.SPLIT_FOR_HEAT : Verdict.SEQUENTIAL;
+            verdict =
+                    divides(tried, sorted) ? SplitVerdict.SPLIT_FOR_HEAT : SplitVerdict.SEQUENTIAL;
         }
         Optional<PlacementKey> bound =
-                Optional.ofNullable(verdict == Verdict.SPLIT_FOR_HEAT ? candidate : null);
+                Optional.ofNullable(verdict == SplitVerdict.SPLIT_FOR_HEAT ? candidate : null);
         hotKeys = wasOverCap && level >= FeatureLevel.HOT_KEYS ? hotKeys : null;
         Optional<PlacementKey> beside =
                 Optional.ofNullable(hotKeys).flatMap(keys -> keys.splitPoint(range, nowNanos));
         // The two kinds of split take turns, since auto-admin limits those for hot keys.
         hasAskedToIsolate = beside.isPresent() && !(hasAskedToIsolate && bound.isPresent());
         if (hasAskedToIsolate) {
-            verdict = Verdict.HOT_KEY;
+            verdict = SplitVerdict.HOT_KEY;
             bound = beside;
         }
-        Finding finding =
-                new Finding(
+        SplitFinding finding =
+                new SplitFinding(
                         partition.group(),
                         Math.round(reads / seconds),
                         Math.round(writes / seconds),

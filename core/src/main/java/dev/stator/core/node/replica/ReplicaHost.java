@@ -2,7 +2,7 @@ package dev.stator.core.node.replica;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -35,7 +35,7 @@ public interface ReplicaHost {
     void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads);
 
     /** Reports the request rates of a window that has ended, and whether they call for a split. */
-    void found(SplitMessage.Finding finding);
+    void found(SplitFinding finding);
 
     /** Reports a call, so that snapshots give way to clients. */
     void onCall();

@@ -16,7 +16,6 @@ import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
-import dev.stator.core.routing.Caller;
 import dev.stator.core.store.ChainedReads;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -27,7 +26,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -166,7 +165,7 @@ public final class ReplicaStorage implements PartitionHost {
         return isDamaged() || (replica.isUsable() && shard.port().storeIsBeingSalvaged());
     }
 
-    public SplitMessage.Verdict heat() {
+    public SplitVerdict heat() {
         return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
     }
 

@@ -7,8 +7,8 @@ import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
@@ -327,16 +327,16 @@ final class Census {
     }
 
     /** Returns the next few groups that are large enough to be split. */
-    List<Finding> oversized() {
-        List<Finding> told =
+    List<SplitFinding> oversized() {
+        List<SplitFinding> told =
                 oversized.tailMap(lastOversized, false).entrySet().stream()
                         .limit(OVERSIZED_MAX)
                         .map(each ->
-                                new Finding(
+                                new SplitFinding(
                                         each.getKey(),
                                         0,
                                         0,
-                                        Verdict.SPLIT_FOR_SIZE,
+                                        SplitVerdict.SPLIT_FOR_SIZE,
                                         Optional.of(each.getValue())))
                         .toList();
         lastOversized = told.size() < OVERSIZED_MAX ? START : told.getLast().group();

@@ -11,8 +11,8 @@ import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.MadeSplit;
 import dev.stator.core.wire.MetadataMessage.OwnedPartition;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage;
-import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
@@ -46,7 +46,7 @@ public final class Reports {
     private final RouteReporter routes;
     private final Census census;
     private final LeadershipReturn leaderships = new LeadershipReturn();
-    private final Map<GroupId, Finding> findings = new TreeMap<>();
+    private final Map<GroupId, SplitFinding> findings = new TreeMap<>();
     private long nextNanos;
 
     public Reports(ShardContext shard) {
@@ -90,7 +90,7 @@ public final class Reports {
         return census.sizeBytes(group);
     }
 
-    public void found(Finding finding) {
+    public void found(SplitFinding finding) {
         if (!finding.group().equals(GroupId.SYSTEM)) {
             findings.put(finding.group(), finding);
         }
@@ -127,9 +127,9 @@ public final class Reports {
     }
 
     private void tellFindings() {
-        List<Finding> told = new ArrayList<>(census.oversized());
+        List<SplitFinding> told = new ArrayList<>(census.oversized());
         findings.values().stream()
-                .sorted(Comparator.comparingLong(Finding::load).reversed())
+                .sorted(Comparator.comparingLong(SplitFinding::load).reversed())
                 .limit(FINDINGS_MAX)
                 .forEach(told::add);
         findings.clear();

@@ -8,7 +8,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.model.error.ApiError;
@@ -31,7 +31,7 @@ final class WatchOperations {
 
     /** Returns why a node has not answered what it was asked. */
     static Answer missing(NodeAnswer answer) {
-        return answer.response().filter(FeatureLevel.NO_HEALTH_YET::equals).isPresent()
+        return answer.response().filter(Compatibility.NO_HEALTH_YET::equals).isPresent()
                 ? Answer.OLDER
                 : Answer.NO_ANSWER;
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.backups;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
@@ -223,7 +224,7 @@ public final class BackupOperations {
         TableDescriptor table = backup.table();
         return new BackupResponse(
                 backup,
-                TableReference.arn(context.region(), table.accountId(), table.name())
+                Arns.arn(context.region(), table.accountId(), table.name())
                         + ARN_PART
                         + backup.id(),
                 status,

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.backups;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.api.ListTransfersResponse;
 import dev.stator.core.operations.api.TransferResponse;
@@ -234,7 +235,7 @@ public final class TransferOperations {
 
     private static TransferResponse described(Transfer transfer, OperationContext context) {
         TableDescriptor table = transfer.table();
-        String tableArn = TableReference.arn(context.region(), table.accountId(), table.name());
+        String tableArn = Arns.arn(context.region(), table.accountId(), table.name());
         return new TransferResponse(
                 transfer,
                 tableArn + resourceOf(transfer.spec().kind()).infix() + transfer.name(),

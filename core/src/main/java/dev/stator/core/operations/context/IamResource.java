@@ -1,5 +1,6 @@
 package dev.stator.core.operations.context;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.wire.StreamName;
 import java.util.Optional;
 
@@ -67,7 +68,7 @@ public sealed interface IamResource
     record Replica(String region, String name, boolean isNew) implements IamResource {
         @Override
         public String toArn(String callerRegion, String callerAccountId) {
-            return TableReference.arn(region, callerAccountId, name);
+            return Arns.arn(region, callerAccountId, name);
         }
     }
 
@@ -75,7 +76,7 @@ public sealed interface IamResource
     record GlobalTable(String name) implements IamResource {
         @Override
         public String toArn(String region, String callerAccountId) {
-            return TableReference.arnPrefix("dynamodb", region)
+            return Arns.arnPrefix("dynamodb", region)
                     + ":"
                     + callerAccountId
                     + ":global-table/"
@@ -95,8 +96,7 @@ public sealed interface IamResource
 
         @Override
         public String toArn(String region, String callerAccountId) {
-            return String.join(
-                    ":", TableReference.arn("lambda", region), callerAccountId, type, name);
+            return String.join(":", Arns.arn("lambda", region), callerAccountId, type, name);
         }
     }
 
@@ -109,7 +109,7 @@ public sealed interface IamResource
 
         @Override
         public String toArn(String region, String callerAccountId) {
-            return TableReference.arnPrefix("s3", region) + "::" + name;
+            return Arns.arnPrefix("s3", region) + "::" + name;
         }
     }
 
@@ -147,7 +147,7 @@ public sealed interface IamResource
 
         @Override
         public String toArn(String region, String callerAccountId) {
-            return tables.isEmpty() ? "*" : TableReference.arn(region, callerAccountId, tables);
+            return tables.isEmpty() ? "*" : Arns.arn(region, callerAccountId, tables);
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.IamAction;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.RequestContext;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteOutcome;
@@ -33,10 +34,7 @@ import java.util.function.Consumer;
  * {@code fail}; answers that come after that are not delivered. An {@code ApiException} that comes
  * out of one of its steps ends it as {@code fail} does.
  */
-public interface OperationContext {
-
-    /** The account of the caller. */
-    String accountId();
+public interface OperationContext extends RequestContext {
 
     /** The caller as a denial names it: the account's root, unless the credentials declare it. */
     default String callerArn() {
@@ -56,8 +54,6 @@ public interface OperationContext {
 
     /** Returns the link to other regions. Its calls end with the request's deadline. */
     Peers peers();
-
-    Operation operation();
 
     /** Binds a resource with the action of the operation's row. */
     void bind(IamResource resource);
@@ -102,9 +98,6 @@ public interface OperationContext {
         return false;
     }
 
-    /** The region that the caller speaks to, as ARNs name it. */
-    String region();
-
     /** The cluster's region; empty where it has none, so that each caller chooses one. */
     default Optional<String> fixedRegion() {
         return Optional.of(region());
@@ -117,9 +110,6 @@ public interface OperationContext {
 
     /** Whether ARNs of a region name tables of this cluster. */
     boolean isOwnRegion(String region);
-
-    /** The wall clock at the arrival of the request, in milliseconds since 1970. */
-    long arrivedAtMillis();
 
     /** The time since the arrival of the request. */
     long elapsedNanos();

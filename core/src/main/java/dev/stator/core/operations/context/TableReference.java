@@ -1,9 +1,9 @@
 package dev.stator.core.operations.context;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
-import dev.stator.model.policy.IamNames;
 import dev.stator.model.table.TableName;
 import java.util.Optional;
 
@@ -62,29 +62,12 @@ public record TableReference(String given, String region, String accountId, Stri
 
     @Override
     public String toArn(String region, String callerAccountId) {
-        return arn(region, accountId.isEmpty() ? callerAccountId : accountId, name);
+        return Arns.arn(region, accountId.isEmpty() ? callerAccountId : accountId, name);
     }
 
     /** Returns the index where a request names one, and else the table. */
     public IamResource orIndex(Optional<String> indexName) {
         return indexName.isPresent() ? new OfTable(this, Kind.INDEX, indexName.get()) : this;
-    }
-
-    public static String arn(String region, String accountId, String name) {
-        return arn("dynamodb", region) + ":" + accountId + ":" + RESOURCE + name;
-    }
-
-    /**
-     * The beginning of an ARN. Regions of China and those of the government of the USA are
-     * partitions of their own (AWS General Reference, "Amazon Resource Names").
-     */
-    public static String arn(String service, String region) {
-        return arnPrefix(service, region) + region;
-    }
-
-    /** What precedes the region in an ARN. */
-    static String arnPrefix(String service, String region) {
-        return ARN + IamNames.partitionOf(region) + ":" + service + ":";
     }
 
     /**
@@ -131,7 +114,7 @@ public record TableReference(String given, String region, String accountId, Stri
      * partitions of the isolated and sovereign regions, so any passes there.
      */
     public boolean hasPartitionOfRegion() {
-        return given.startsWith(arnPrefix("dynamodb", region))
+        return given.startsWith(Arns.arnPrefix("dynamodb", region))
                 || region.contains("-iso")
                 || region.startsWith("eusc-");
     }

@@ -2,7 +2,6 @@ package dev.stator.core.operations.global;
 
 import dev.stator.core.consumer.ConsumerTable;
 import dev.stator.core.consumer.ConsumerTable.ItemKey;
-import dev.stator.core.consumer.Leases;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.DerivedCodec;
 import dev.stator.core.wire.ReplicaProgress;
@@ -112,8 +111,7 @@ public final class ProgressStore {
                     String holder = ConsumerTable.text(item.get(), HOLDER);
                     get(
                             context,
-                            Leases.keyOfProcess(
-                                    LEASES, holder.substring(0, holder.lastIndexOf('/'))),
+                            ItemKey.ofProcess(LEASES, holder.substring(0, holder.lastIndexOf('/'))),
                             process -> then.accept(stateOf(item), process.isPresent()));
                 });
     }

@@ -7,6 +7,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.tables.ReplicaChanges;
 import dev.stator.core.operations.tables.ReplicaRules;
+import dev.stator.core.operations.tables.ReplicaUpdates;
 import dev.stator.core.operations.tables.SharedTables;
 import dev.stator.core.operations.tables.TableQuota;
 import dev.stator.core.wire.AdminRequest;
@@ -44,7 +45,7 @@ final class ReplicaCalls {
         if (!ControlPlane.bindTable(context, name).equals(name)) {
             throw Refusal.invalid("A region names a table by its name");
         }
-        ReplicaRules.checkConfigured(fromRegion, context);
+        ReplicaUpdates.checkConfigured(fromRegion, context);
         ReplicaCalls calls = new ReplicaCalls(context, fromRegion, call.target());
         switch (call) {
             case PeerCall.DescribeReplica _ -> calls.find(calls::describe);
@@ -242,7 +243,7 @@ final class ReplicaCalls {
         }
         globalOf(replica)
                 .peers()
-                .forEach(peer -> ReplicaRules.checkConfigured(peer.region(), context));
+                .forEach(peer -> ReplicaUpdates.checkConfigured(peer.region(), context));
         lookUp(
                 table -> {
                     if (!hasBothEnds(table, context.region())) {
@@ -274,7 +275,7 @@ final class ReplicaCalls {
 
     private void decide(PeerCall.ChangeTable call) {
         if (call.decision() instanceof ReplicaChange.Create create) {
-            ReplicaRules.checkConfigured(create.region(), context);
+            ReplicaUpdates.checkConfigured(create.region(), context);
         }
         change(new ReplicaChange.Decide(call.generation(), fromRegion, call.decision()));
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.streams;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.context.IamResource;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.TableReference;
@@ -37,9 +38,7 @@ public final class StreamArns {
         boolean isOwn =
                 table.isOfRegion(context)
                         && table.given()
-                                .equals(
-                                        TableReference.arn(
-                                                table.region(), table.accountId(), table.name()));
+                                .equals(Arns.arn(table.region(), table.accountId(), table.name()));
         if (!isOwn || label.isEmpty() || label.indexOf('/') >= 0) {
             throw invalid();
         }

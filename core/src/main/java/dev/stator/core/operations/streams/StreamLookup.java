@@ -5,7 +5,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.ShardReadRules.UnknownRest;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
@@ -58,7 +58,7 @@ final class StreamLookup {
         context.callAdmin(
                 new AdminRequest.DescribeStreamShards(context.accountId(), stream, choice),
                 response -> {
-                    if (response.equals(FeatureLevel.WHOLE_STREAMS_ONLY)) {
+                    if (response.equals(Compatibility.WHOLE_STREAMS_ONLY)) {
                         context.callAdmin(
                                 new AdminRequest.DescribeStream(context.accountId(), stream),
                                 answered);

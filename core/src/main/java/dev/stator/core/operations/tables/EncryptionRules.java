@@ -1,10 +1,10 @@
 package dev.stator.core.operations.tables;
 
+import dev.stator.core.operations.api.Arns;
+import dev.stator.core.operations.api.RequestContext;
 import dev.stator.core.operations.api.SseSpecification;
 import dev.stator.core.operations.api.SseType;
-import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
-import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.Encryption;
 import dev.stator.model.table.TableDescriptor;
@@ -43,7 +43,7 @@ final class EncryptionRules {
     }
 
     /** The key that is asked for; empty for the service's own. */
-    static Optional<String> keyArn(SseSpecification asked, OperationContext context) {
+    static Optional<String> keyArn(SseSpecification asked, RequestContext context) {
         return asked.enabled().orElse(asked.sseType().isPresent())
                 ? Optional.of(
                         keyArn(
@@ -54,7 +54,7 @@ final class EncryptionRules {
     }
 
     static String keyArn(String given, String region, String accountId) {
-        String owner = TableReference.arn("kms", region) + ":" + accountId + ":";
+        String owner = Arns.arn("kms", region) + ":" + accountId + ":";
         String name = given;
         if (given.startsWith("arn:")) {
             int alias = given.indexOf(":" + ALIAS);
@@ -71,7 +71,7 @@ final class EncryptionRules {
         return UUID.nameUUIDFromBytes(aliasArn.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    static TableChange change(SseSpecification asked, OperationContext context) {
+    static TableChange change(SseSpecification asked, RequestContext context) {
         Optional<String> keyArn = keyArn(asked, context);
         return new TableChange.EncryptionKey(
                 keyArn, keyArn.isPresent() && keyArn.equals(asked.kmsMasterKeyId()));

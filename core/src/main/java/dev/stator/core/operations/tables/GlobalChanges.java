@@ -145,7 +145,7 @@ public final class GlobalChanges {
                                     + table.name()
                                     + " not found"));
         }
-        ReplicaRules.checkRegions(updates, table.settings(), context);
+        ReplicaUpdates.checkRegions(updates, table.settings(), context);
         if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.GLOBAL_TABLES));
         }

@@ -13,11 +13,7 @@ import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.InsightsSummary;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.error.ApiException;
-import dev.stator.model.error.Messages;
-import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.Insights;
-import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +47,7 @@ public final class InsightsOperations {
 
     private static ContributorInsightsResponse described(
             TableDescriptor table, Optional<String> indexName) {
-        String index = checked(table, indexName.orElse(Insights.OF_TABLE));
+        String index = InsightsRules.checked(table, indexName.orElse(Insights.OF_TABLE));
         Optional<Insights> insights = Optional.ofNullable(table.settings().insights().get(index));
         return new ContributorInsightsResponse(
                 table.name(),
@@ -82,27 +78,6 @@ public final class InsightsOperations {
                 .toList();
     }
 
-    /** Returns the name if it is that of the table itself or of a global index. */
-    private static String checked(TableDescriptor table, String indexName) {
-        boolean isThere =
-                table.schema().globalSecondaryIndexes().stream()
-                        .anyMatch(index -> index.name().equals(indexName));
-        if (!isThere && !indexName.equals(Insights.OF_TABLE)) {
-            throw notFound(table, indexName);
-        }
-        return indexName;
-    }
-
-    private static ApiException notFound(TableDescriptor table, String indexName) {
-        return new ApiException(
-                new ApiError.ResourceNotFound(
-                        Messages.RESOURCE_NOT_FOUND
-                                + ": Index: "
-                                + indexName
-                                + " not found for table: "
-                                + table.name()));
-    }
-
     /** To disable what is disabled needs no change, so it works below feature level 9 too. */
     public static void update(UpdateContributorInsightsRequest request, OperationContext context) {
         find(
@@ -131,23 +106,6 @@ public final class InsightsOperations {
                                                     request.mode().or(present::mode),
                                                     Optional.empty())));
                 });
-    }
-
-    /** Returns the table with the setting changed. */
-    static TableDescriptor changed(
-            TableDescriptor table, TableChange.InsightsSetting change, long nowMillis) {
-        String name = checked(table, change.indexName());
-        if (change.mode().isPresent()
-                && table.schema().index(name).orElse(null) instanceof SecondaryIndex.Global index
-                && index.state().status() == IndexStatus.DELETING) {
-            throw notFound(table, name);
-        }
-        Optional<Insights> present = Optional.ofNullable(table.settings().insights().get(name));
-        if (present.map(Insights::mode).equals(change.mode())) {
-            return table;
-        }
-        Insights wanted = change.mode().map(mode -> new Insights(mode, nowMillis)).orElse(null);
-        return table.withSettings(table.settings().withInsights(name, wanted));
     }
 
     public static void list(ListContributorInsightsRequest request, OperationContext context) {

@@ -6,10 +6,10 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.OnDemandThroughput;
+import dev.stator.core.operations.api.RequestContext;
 import dev.stator.core.operations.api.RestoreOverrides;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.VectorIndex;
-import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
@@ -62,7 +62,7 @@ public final class RestoredTables {
             TableDescriptor source,
             String name,
             RestoreOverrides overrides,
-            OperationContext context) {
+            RequestContext context) {
         overrides.sse().ifPresent(EncryptionRules::check);
         if (overrides.globalIndexes().orElse(List.of()).stream()
                 .anyMatch(index -> index.throughput().warm().isPresent())) {

@@ -101,7 +101,7 @@ public final class TableChanges {
                     table.withSchema(withoutIndex(indexName, false))
                             .withSettings(settings.withInsights(indexName, null));
             case TableChange.InsightsSetting insights ->
-                    InsightsOperations.changed(table, insights, nowMillis);
+                    InsightsRules.changed(table, insights, nowMillis);
             case TableChange.IndexAndMore(var index, var more) ->
                     new TableChanges(applied(more), nowMillis).applied(index);
             case TableChange.Tags tags ->

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.tables;
 
+import dev.stator.core.operations.api.Arns;
 import dev.stator.core.operations.api.AttributeDefinition;
 import dev.stator.core.operations.api.BillingModeSummary;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
@@ -9,6 +10,7 @@ import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.LocalSecondaryIndexDescription;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.ProvisionedThroughputDescription;
+import dev.stator.core.operations.api.RequestContext;
 import dev.stator.core.operations.api.RestoreSummary;
 import dev.stator.core.operations.api.SseDescription;
 import dev.stator.core.operations.api.SseType;
@@ -18,8 +20,6 @@ import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.VectorIndex;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.core.operations.api.WarmThroughputDescription;
-import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.TableChange;
 import dev.stator.core.wire.TableContents;
@@ -55,14 +55,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record TableDescriptions(String region, long nowMillis, String sourceRegion) {
 
-    public static TableDescriptions at(OperationContext context) {
+    public static TableDescriptions at(RequestContext context) {
         return restoring(context, "");
     }
 
     /**
      * @param sourceRegion as the request names it; empty for the caller's
      */
-    public static TableDescriptions restoring(OperationContext context, String sourceRegion) {
+    public static TableDescriptions restoring(RequestContext context, String sourceRegion) {
         return new TableDescriptions(
                 context.region(),
                 context.arrivedAtMillis(),
@@ -140,8 +140,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
         describeStream(table, description);
         Restore restore = settings.restore();
         if (restore != null && !restore.isImport()) {
-            String source =
-                    TableReference.arn(sourceRegion, table.accountId(), restore.sourceName());
+            String source = Arns.arn(sourceRegion, table.accountId(), restore.sourceName());
             description.restoreSummary(
                     new RestoreSummary(
                             restore.backupId().map(id -> source + "/backup/" + id),
@@ -206,7 +205,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     private String arn(TableDescriptor table) {
-        return TableReference.arn(region, table.accountId(), table.name());
+        return Arns.arn(region, table.accountId(), table.name());
     }
 
     /** By name, whatever the order of the request was. */

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  * knowing the table is checked here, the rest by {@link TableChanges} where the table is.
  */
 public final class UpdateTableOperation {
-    private static final String CONSISTENCY = ReplicaRules.CONSISTENCY;
+    private static final String CONSISTENCY = ReplicaUpdates.CONSISTENCY;
 
     /** They say how replicas are to be made, and nothing where none is. */
     private static final Set<String> OF_REPLICAS =
-            Set.of(CONSISTENCY, UpdateTableRequest.STRONG, ReplicaRules.WITNESSES);
+            Set.of(CONSISTENCY, UpdateTableRequest.STRONG, ReplicaUpdates.WITNESSES);
 
     private final UpdateTableRequest request;
     private final OperationContext context;
@@ -138,9 +138,9 @@ public final class UpdateTableOperation {
                     "Requests that modify replicas or witnesses must not also modify other fields");
         }
         List<ReplicaUpdate> updates = request.replicaUpdates();
-        ReplicaRules.check(updates, request.otherMembers());
+        ReplicaUpdates.check(updates, request.otherMembers());
         String name = ControlPlane.bindTable(context, request.tableName());
-        ReplicaRules.bind(updates.getFirst(), name, context);
+        ReplicaUpdates.bind(updates.getFirst(), name, context);
         GlobalChanges.updateReplicas(
                 context,
                 name,

@@ -17,6 +17,7 @@ import dev.stator.core.autoadmin.reports.FailureDetector;
 import dev.stator.core.autoadmin.reports.KnownReports;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
@@ -241,7 +242,7 @@ class MemDsFeedTest {
 
         assertThat(ask(NODE_A, new FindTable(7, ACCOUNT, "orders")))
                 .isEqualTo(new TableFound(7, Optional.of(table), false));
-        assertThat(sent).allMatch(envelope -> FeatureLevel.of(envelope.message()) <= level);
+        assertThat(sent).allMatch(envelope -> Compatibility.levelOf(envelope.message()) <= level);
 
         level = FeatureLevel.PARTITIONS_APART;
         pass(MemDsFeed.INTERVAL_NANOS);

@@ -17,16 +17,17 @@ import dev.stator.core.wire.AdminRequest.DeleteTable;
 import dev.stator.core.wire.AdminRequest.ForwardedRead;
 import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MembershipMessage.ChangeMembers;
 import dev.stator.core.wire.MembershipMessage.TellRemoved;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionCall;
-import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage.FindingsTold;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
@@ -101,7 +102,7 @@ class LevelsTest {
         world.ask(new DeleteTable(ACCOUNT, "gone"));
         GroupId first = world.host(NODE_B).held.firstKey();
         Optional<PlacementKey> key = Optional.of(PlacementKey.atHash(1L << 60));
-        Finding large = new Finding(first, 0, 0, Verdict.SPLIT_FOR_SIZE, key);
+        SplitFinding large = new SplitFinding(first, 0, 0, SplitVerdict.SPLIT_FOR_SIZE, key);
         world.transmit(
                 new Envelope(
                         Address.storage(NODE_B),
@@ -117,7 +118,7 @@ class LevelsTest {
         world.crash(NODE_A);
         world.run(50_000);
 
-        assertThat(said()).allMatch(message -> FeatureLevel.of(message) <= level);
+        assertThat(said()).allMatch(message -> Compatibility.levelOf(message) <= level);
         assertThat(said().stream().anyMatch(TellRemoved.class::isInstance)).isEqualTo(level >= 3);
         assertThat(said().stream().anyMatch(LevelsTest::namesLogReplica)).isEqualTo(level >= 4);
         assertThat(said().stream().anyMatch(SplitPartition.class::isInstance))
@@ -150,7 +151,7 @@ class LevelsTest {
         world.offeredLevel = 5;
         world.run(3_000);
         assertThat(world.levelInForce).isEqualTo(4);
-        assertThat(said()).allMatch(message -> FeatureLevel.of(message) <= 4);
+        assertThat(said()).allMatch(message -> Compatibility.levelOf(message) <= 4);
 
         world.isLost = _ -> false;
         world.run(10_000);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.reports.Headroom;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeRoles;
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -45,7 +45,8 @@ class CoolingTest {
                             id,
                             members,
                             0,
-                            new Finding(id, 0, writesPerSecond, Verdict.CALM, Optional.empty())));
+                            new SplitFinding(
+                                    id, 0, writesPerSecond, SplitVerdict.CALM, Optional.empty())));
         }
     }
 

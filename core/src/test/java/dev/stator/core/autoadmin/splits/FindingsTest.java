@@ -4,8 +4,8 @@ import static dev.stator.core.metadata.SampleTables.NODE_A;
 import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.Optional;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class FindingsTest {
     private final Findings findings = new Findings();
 
-    private static Finding reads(long group, long reads) {
-        return new Finding(new GroupId(group), reads, 0, Verdict.CALM, Optional.empty());
+    private static SplitFinding reads(long group, long reads) {
+        return new SplitFinding(new GroupId(group), reads, 0, SplitVerdict.CALM, Optional.empty());
     }
 
     @Test
@@ -49,7 +49,9 @@ class FindingsTest {
         Optional<PlacementKey> key = Optional.of(PlacementKey.atHash(1));
         for (int group = 2; group < Findings.WANTED_MAX + 3; group++) {
             findings.take(
-                    NODE_A, new Finding(new GroupId(group), 0, 0, Verdict.SPLIT_FOR_SIZE, key), 0);
+                    NODE_A,
+                    new SplitFinding(new GroupId(group), 0, 0, SplitVerdict.SPLIT_FOR_SIZE, key),
+                    0);
         }
         assertThat(findings.takeWanted(0).size()).isEqualTo(Findings.WANTED_MAX);
     }

@@ -2,8 +2,8 @@ package dev.stator.core.autoadmin.splits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.Optional;
@@ -24,7 +24,8 @@ class HeatHistoryTest {
         for (long group = from; group <= to; group++) {
             findings.take(
                     NODE,
-                    new Finding(new GroupId(group), reads, 1, Verdict.CALM, Optional.empty()),
+                    new SplitFinding(
+                            new GroupId(group), reads, 1, SplitVerdict.CALM, Optional.empty()),
                     0);
         }
         history.sample(TimeUnit.SECONDS.toNanos(second), findings, _ -> true);

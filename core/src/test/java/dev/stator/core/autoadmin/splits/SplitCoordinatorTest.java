@@ -15,11 +15,11 @@ import dev.stator.core.wire.AdminRequest.UpdateTable;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage.FindingsTold;
 import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -41,7 +41,8 @@ class SplitCoordinatorTest {
         world.ask(new CreateTable(wanted("orders")));
         GroupId parent = new GroupId(record().table().partitions().getFirst().groupId());
         PlacementKey key = PlacementKey.atHash(1L << 60);
-        Finding large = new Finding(parent, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.of(key));
+        SplitFinding large =
+                new SplitFinding(parent, 0, 0, SplitVerdict.SPLIT_FOR_SIZE, Optional.of(key));
         tell(new FindingsTold(List.of(large)));
         world.run(1_000);
 
@@ -62,20 +63,20 @@ class SplitCoordinatorTest {
         world.run(500);
         world.ask(new CreateTable(wanted("orders")));
         long hash = 1_000;
-        while (hash > 800 && splitsFirstPartition(Verdict.HOT_KEY, hash)) {
+        while (hash > 800 && splitsFirstPartition(SplitVerdict.HOT_KEY, hash)) {
             hash--;
         }
 
         assertThat(record().table().partitions()).hasSize(SplitSelector.LONG_BOUNDS_MAX + 1);
-        assertThat(splitsFirstPartition(Verdict.SPLIT_FOR_HEAT, hash)).isTrue();
+        assertThat(splitsFirstPartition(SplitVerdict.SPLIT_FOR_HEAT, hash)).isTrue();
     }
 
-    private boolean splitsFirstPartition(Verdict verdict, long hash) {
+    private boolean splitsFirstPartition(SplitVerdict verdict, long hash) {
         GroupId parent = new GroupId(record().table().partitions().getFirst().groupId());
         tell(
                 new FindingsTold(
                         List.of(
-                                new Finding(
+                                new SplitFinding(
                                         parent,
                                         0,
                                         0,

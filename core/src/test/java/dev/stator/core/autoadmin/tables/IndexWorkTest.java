@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminRequest.CreateTable;
@@ -21,6 +20,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message.DropReplica;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
@@ -54,7 +54,7 @@ public class IndexWorkTest {
     private static final int LONG_ENOUGH_MILLIS = 15_000;
 
     /** How long routers use what they were told. */
-    private static final long AGE = TimeUnit.NANOSECONDS.toMillis(RouterLimits.MAX_TABLE_AGE_NANOS);
+    private static final long AGE = TimeUnit.NANOSECONDS.toMillis(TableCaching.MAX_TABLE_AGE_NANOS);
 
     /** An index is ACTIVE within this time after the partitions have it. */
     private static final int WINDOW_MILLIS = 500;

@@ -9,6 +9,7 @@ import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
+import dev.stator.core.wire.Compatibility;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.TableChange;
 import dev.stator.model.table.DistanceFunction;
@@ -47,7 +48,7 @@ class VectorIndexLevelTest {
                         new AdminRequest.UpdateTable(SampleTables.ACCOUNT, "plain", add),
                         new AdminRequest.UpdateTable(SampleTables.ACCOUNT, "plain", withMore))) {
             assertThat(world.ask(request)).isEqualTo(refusal);
-            assertThat(FeatureLevel.answerOfOlder(request)).isEqualTo(refusal);
+            assertThat(Compatibility.answerOfOlder(request)).isEqualTo(refusal);
         }
         var spec =
                 new TransferSpec.Import(
@@ -58,8 +59,8 @@ class VectorIndexLevelTest {
                         List.of(),
                         Optional.empty());
         var imported = new AdminRequest.StartTransfer(indexed, "local", Optional.empty(), spec);
-        assertThat(FeatureLevel.isHeldBack(new AdminMessage.AdminCall(1, imported), 10, 9))
+        assertThat(Compatibility.isHeldBack(new AdminMessage.AdminCall(1, imported), 10, 9))
                 .isTrue();
-        assertThat(FeatureLevel.answerOfOlder(imported)).isEqualTo(refusal);
+        assertThat(Compatibility.answerOfOlder(imported)).isEqualTo(refusal);
     }
 }

@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.admission.ThrottlingTag;
 import dev.stator.core.autoadmin.SmallWorld;
-import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminRequest;
 import dev.stator.core.wire.AdminResponse;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Quotas;
+import dev.stator.core.wire.TableCaching;
 import dev.stator.core.wire.TableChange;
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingChange.Parameter;
@@ -268,7 +268,7 @@ class ThrottlingAdminTest {
 
         assertThat(answer).isInstanceOf(AdminResponse.Table.class);
         assertThat(world.nowMillis - before)
-                .isBetween(RouterLimits.CACHES_ELSEWHERE_NANOS / 1_000_000, 2_900L);
+                .isBetween(TableCaching.CACHES_ELSEWHERE_NANOS / 1_000_000, 2_900L);
     }
 
     @Test

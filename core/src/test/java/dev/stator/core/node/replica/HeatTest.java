@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.node.ShardFixture;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.SplitMessage.Finding;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitFinding;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -33,12 +33,12 @@ class HeatTest {
                 new AttributeValue.S("%08d".formatted(sort)));
     }
 
-    private Finding windows(int windows, int writes, IntFunction<PlacementKey> keys) {
+    private SplitFinding windows(int windows, int writes, IntFunction<PlacementKey> keys) {
         for (int i = 0; i < writes; i++) {
             heat.count(keys.apply(number++), true);
         }
         nowNanos += SECOND;
-        Finding finding = heat.endWindow(LIMITS, KeyRange.ALL, FeatureLevel.HIGHEST, nowNanos);
+        SplitFinding finding = heat.endWindow(LIMITS, KeyRange.ALL, FeatureLevel.HIGHEST, nowNanos);
         return windows == 1 ? finding : windows(windows - 1, writes, keys);
     }
 
@@ -46,26 +46,26 @@ class HeatTest {
     void aHotPartitionIsSplitAfterThreeWindowsWhereItsRequestsAreHalved() {
         // All of them are far from the middle of the range.
         IntFunction<PlacementKey> keys = _ -> PlacementKey.atHash(random.nextLong(1L << 56));
-        assertThat(windows(2, HOT, keys).verdict()).isEqualTo(Verdict.CALM);
-        Finding finding = windows(1, HOT, keys);
-        assertThat(finding.verdict()).isEqualTo(Verdict.SPLIT_FOR_HEAT);
+        assertThat(windows(2, HOT, keys).verdict()).isEqualTo(SplitVerdict.CALM);
+        SplitFinding finding = windows(1, HOT, keys);
+        assertThat(finding.verdict()).isEqualTo(SplitVerdict.SPLIT_FOR_HEAT);
         assertThat(finding.writesPerSecond()).isEqualTo(HOT);
         assertThat(finding.key().orElseThrow().hash() / (double) (1L << 56)).isBetween(0.35, 0.65);
     }
 
     @Test
     void aPartitionBelowTheLimitIsNot() {
-        assertThat(windows(5, 999, n -> key(n, 0)).verdict()).isEqualTo(Verdict.CALM);
+        assertThat(windows(5, 999, n -> key(n, 0)).verdict()).isEqualTo(SplitVerdict.CALM);
     }
 
     @Test
     void fewRequestsWhoseUnitsFillTheCapAreHot() {
-        assertThat(verdictAt(0.7)).isEqualTo(Verdict.CALM);
-        assertThat(verdictAt(1.0)).isEqualTo(Verdict.SPLIT_FOR_HEAT);
+        assertThat(verdictAt(0.7)).isEqualTo(SplitVerdict.CALM);
+        assertThat(verdictAt(1.0)).isEqualTo(SplitVerdict.SPLIT_FOR_HEAT);
     }
 
-    private Verdict verdictAt(double shareOfCap) {
-        Verdict last = Verdict.CALM;
+    private SplitVerdict verdictAt(double shareOfCap) {
+        SplitVerdict last = SplitVerdict.CALM;
         for (int window = 0; window < 3; window++) {
             heat.offer(shareOfCap, true);
             last = windows(1, 200, n -> key(n, 0)).verdict();
@@ -75,18 +75,18 @@ class HeatTest {
 
     @Test
     void oneHotKeyIsNoReasonToSplit() {
-        Finding finding = windows(4, HOT, n -> key(random.nextInt(10) == 0 ? n : 0, 0));
-        assertThat(finding.verdict()).isEqualTo(Verdict.HOT_KEY);
+        SplitFinding finding = windows(4, HOT, n -> key(random.nextInt(10) == 0 ? n : 0, 0));
+        assertThat(finding.verdict()).isEqualTo(SplitVerdict.HOT_KEY);
         assertThat(finding.key()).isEmpty();
     }
 
     @Test
     void aWalkAlongTheSortKeyIsNoReasonToSplit() {
-        Finding finding = windows(4, HOT, n -> key(0, n));
-        assertThat(finding.verdict()).isEqualTo(Verdict.SEQUENTIAL);
+        SplitFinding finding = windows(4, HOT, n -> key(0, n));
+        assertThat(finding.verdict()).isEqualTo(SplitVerdict.SEQUENTIAL);
         assertThat(finding.key()).isEmpty();
-        assertThat(heat.verdict(LIMITS, nowNanos + SECOND)).isEqualTo(Verdict.SEQUENTIAL);
-        assertThat(heat.verdict(LIMITS, nowNanos + 2 * SECOND)).isEqualTo(Verdict.CALM);
+        assertThat(heat.verdict(LIMITS, nowNanos + SECOND)).isEqualTo(SplitVerdict.SEQUENTIAL);
+        assertThat(heat.verdict(LIMITS, nowNanos + 2 * SECOND)).isEqualTo(SplitVerdict.CALM);
     }
 
     @Test

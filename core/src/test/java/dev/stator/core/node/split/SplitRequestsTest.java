@@ -13,10 +13,10 @@ import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.SnapshotMessage;
-import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitFinding;
 import dev.stator.core.wire.SplitMessage.FindingsTold;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
-import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.core.wire.SplitVerdict;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -156,7 +156,10 @@ class SplitRequestsTest extends ServingFixture {
     @ValueSource(ints = {FeatureLevel.SPLITS - 1, FeatureLevel.SPLITS})
     void findingsAreToldFromTheLevelOfSplitsOn(int level) {
         effects.featureLevel = level;
-        reports().found(new Finding(GROUP, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.empty()));
+        reports()
+                .found(
+                        new SplitFinding(
+                                GROUP, 0, 0, SplitVerdict.SPLIT_FOR_SIZE, Optional.empty()));
 
         shard.onTick(TimeUnit.MINUTES.toNanos(1));
 

@@ -16,7 +16,6 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.Dating;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
-import dev.stator.core.transactions.TransactionLedger;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
@@ -31,6 +30,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
@@ -553,7 +553,7 @@ public final class Inventory {
 
     private static boolean isChosen(TableDescriptor table, List<String> names) {
         // At any moment each transaction is whole or absent, so a new cluster needs no old ledger.
-        return !table.accountId().equals(TransactionLedger.ACCOUNT)
+        return !table.accountId().equals(SystemAccount.ID)
                 && !CanaryAccount.owns(table)
                 && (names.isEmpty()
                         || names.contains(table.name())
